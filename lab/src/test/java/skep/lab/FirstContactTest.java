@@ -37,11 +37,11 @@ final class FirstContactTest {
       hosts.sh(
           host,
           """
-          useradd --create-home --skel /dev/null --password '*' ops
-          mkdir /home/ops/.ssh
-          echo '%s' >/home/ops/.ssh/authorized_keys
+          useradd --create-home --skel /dev/null --password '*' lab-ops
+          mkdir /home/lab-ops/.ssh
+          echo '%s' >/home/lab-ops/.ssh/authorized_keys
           echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
-          echo 'ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ops
+          echo 'lab-ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/lab-ops
           printf '#!/bin/sh\\n[ $2 = update ] || { echo E: No such package; exit 100; }' >/usr/bin/apt-get
           sync -f /
           """
@@ -54,7 +54,7 @@ final class FirstContactTest {
   }
 
   private String login(int host) {
-    return " -i %s ssh://ops@%s:22".formatted(key(host), hosts.host(host).address());
+    return " -i %s ssh://lab-ops@%s:22".formatted(key(host), hosts.host(host).address());
   }
 
   @Test
@@ -78,9 +78,9 @@ final class FirstContactTest {
   @Test
   @Order(2)
   void a_login_whose_sudo_was_not_tried_does_not_pass() {
-    hosts.sh(1, "mv /etc/sudoers.d/ops /root/");
+    hosts.sh(1, "mv /etc/sudoers.d/lab-ops /root/");
     var check = ann.type("bootstrap check" + login(1));
-    hosts.sh(1, "mv /root/ops /etc/sudoers.d/");
+    hosts.sh(1, "mv /root/lab-ops /etc/sudoers.d/");
 
     assertThat(check.stdout()).contains("1 host not fully checked", "sudo rights");
     assertThat(check.exit()).isEqualTo(4);
@@ -90,7 +90,7 @@ final class FirstContactTest {
   @Test
   @Order(3)
   void apply_keeps_the_key_enables_docker_and_warns_of_optional_steps() {
-    hosts.sh(1, DISABLE_DOCKER + "; rm -f /usr/bin/restic; mkdir -m 700 /home/ops/.docker");
+    hosts.sh(1, DISABLE_DOCKER + "; rm -f /usr/bin/restic; mkdir -m 700 /home/lab-ops/.docker");
     var engine = hosts.sh(1, "cat /run/docker.pid");
 
     var apply = ann.type("bootstrap apply --yes" + login(1));
@@ -98,11 +98,11 @@ final class FirstContactTest {
     assertThat(apply.ok()).contains("let Docker start at boot", "1 of 1 nodes ready");
     assertThat(apply.stderr())
         .contains("restic is still missing: E: No such package")
-        .containsPattern("warning: .*make the Docker context skep: .*/home/ops/.docker");
+        .containsPattern("warning: .*make the Docker context skep: .*/home/lab-ops/.docker");
     assertThat(hosts.sh(1, "systemctl is-enabled docker")).isEqualTo("enabled");
     assertThat(hosts.sh(1, "cat /run/docker.pid")).isEqualTo(engine);
     assertThat(ann.type("node ls").ok()).contains("docker-node01");
-    assertThat(hosts.sh(1, "su ops -c 'sudo skep node ls'")).contains("docker-node01");
+    assertThat(hosts.sh(1, "su lab-ops -c 'sudo skep node ls'")).contains("docker-node01");
   }
 
   @Test
@@ -124,7 +124,7 @@ final class FirstContactTest {
     assertThat(unconfirmed.ok()).contains("0 changes");
     assertThat(unconfirmed.stderr()).contains("use --yes to install restic on docker-node01");
 
-    hosts.sh(1, "chown ops /home/ops/.docker");
+    hosts.sh(1, "chown lab-ops /home/lab-ops/.docker");
 
     hosts.sh(1, "printf '#!/bin/sh\\ncp /bin/true /usr/bin/restic' >/usr/bin/apt-get");
     ann.type("bootstrap apply --yes").ok();
@@ -175,19 +175,19 @@ final class FirstContactTest {
   @Test
   @Order(8)
   void a_refusal_of_sudo_is_no_dead_host_and_a_corrected_login_counts() {
-    hosts.sh(1, "mv /etc/sudoers.d/ops /root/");
+    hosts.sh(1, "mv /etc/sudoers.d/lab-ops /root/");
     var apply = ann.type("bootstrap apply --yes");
-    hosts.sh(1, "mv /root/ops /etc/sudoers.d/");
+    hosts.sh(1, "mv /root/lab-ops /etc/sudoers.d/");
     assertThat(apply.stdout() + apply.stderr())
-        .contains("sudo refused ops", "--password-stdin")
+        .contains("sudo refused lab-ops", "--password-stdin")
         .doesNotContain("host away", "bootstrap rm");
 
-    hosts.sh(2, "useradd -m -p '*' plain; cp -r /home/ops/.ssh /home/plain/");
-    var add = ann.type("bootstrap add --yes" + login(2).replace("ops@", "plain@"));
-    assertThat(add.stderr()).as(add.stdout()).contains("sudo refused plain");
+    hosts.sh(2, "useradd -m -p '*' lab-plain; cp -r /home/lab-ops/.ssh /home/lab-plain/");
+    var add = ann.type("bootstrap add --yes" + login(2).replace("lab-ops@", "lab-plain@"));
+    assertThat(add.stderr()).as(add.stdout()).contains("sudo refused lab-plain");
     assertThat(ann.type("bootstrap add --yes" + login(2).replace("2.pem", ".cache/../2.pem")).ok())
         .contains("2 of 2 nodes ready");
-    assertThat(ann.type("context show").ok()).contains(key(2)).doesNotContain("plain@");
+    assertThat(ann.type("context show").ok()).contains(key(2)).doesNotContain("lab-plain@");
     assertThat(ann.type("bootstrap rm docker-node02 -i " + key(2) + ".pub").stderr())
         .contains("no login was accepted");
     ann.type("bootstrap rm --yes docker-node02").ok();

@@ -33,18 +33,18 @@ final class LoginTest {
   private static final String PASSWORD = " right \\ 'horse' $x";
   private static final String LOG = "/var/log/lab-sshd.log";
 
-  /// Creates the user ops, and servers that take a password in each of the two ways.
+  /// Creates the user lab-ops, and servers that take a password in each of the two ways.
   private static final String PREPARE =
       """
-      useradd -m -s /bin/sh ops; mkdir /home/ops/.ssh
-      printf 'ops:%s\\n' "$1" | chpasswd
+      useradd -m -s /bin/sh lab-ops; mkdir /home/lab-ops/.ssh
+      printf 'lab-ops:%s\\n' "$1" | chpasswd
       sshd="/usr/sbin/sshd -E $2 -oPidFile=none -oUsePAM=yes -oDisableForwarding=yes"
       $sshd -p 2201 -oPasswordAuthentication=no -oKbdInteractiveAuthentication=yes
       $sshd -p 2202 -oPasswordAuthentication=yes -oKbdInteractiveAuthentication=no
       """;
 
   @AutoClose private final BareHosts hosts = BareHosts.many(1);
-  private final String ops = "ops@" + hosts.host(1).address();
+  private final String ops = "lab-ops@" + hosts.host(1).address();
 
   @AutoClose("disconnect")
   private Operator operator;
@@ -93,11 +93,11 @@ final class LoginTest {
 
     assertThat(newcomer.withInput(PASSWORD, check.split(" ")).stdout())
         .contains("its key is new, and logging in takes a password");
-    assertThat(hosts.sh(1, "cat " + LOG)).doesNotContain(method + " for ops");
+    assertThat(hosts.sh(1, "cat " + LOG)).doesNotContain(method + " for lab-ops");
 
     assertThat(newcomer.withInput(PASSWORD, (check + " --yes").split(" ")).stdout())
         .contains("debian");
-    assertThat(hosts.sh(1, "cat " + LOG)).contains("Accepted " + method + " for ops");
+    assertThat(hosts.sh(1, "cat " + LOG)).contains("Accepted " + method + " for lab-ops");
 
     assertThat(newcomer.withInput("wrong", check.split(" ")).stdout())
         .as("the host's key is stored")
@@ -113,7 +113,7 @@ final class LoginTest {
     var file =
         newcomer.write(
             "hosts.yaml",
-            "ssh: {identity: %s, user: ops}\nhosts: [{address: %s, role: manager}]"
+            "ssh: {identity: %s, user: lab-ops}\nhosts: [{address: %s, role: manager}]"
                 .formatted(key, hosts.host(1).address()));
 
     try (var screen = onTerminal(newcomer, "bootstrap check -f " + file)) {
@@ -128,14 +128,14 @@ final class LoginTest {
   @Test
   @Order(3)
   void a_host_behind_a_proxy_command_is_bootstrapped_and_used_with_passwords() {
-    var target = " --password-stdin ops@box:2202";
+    var target = " --password-stdin lab-ops@box:2202";
     assertThat(proxied.withInput(PASSWORD, ("bootstrap check" + target).split(" ")).stdout())
         .contains("its key is new");
     assertThat(proxied.withInput(PASSWORD, ("bootstrap apply --yes" + target).split(" ")).ok())
         .contains("1 of 1 nodes ready");
 
     try (var screen = onTerminal(proxied, "node ls")) {
-      screen.shows("ops@.* password:");
+      screen.shows("lab-ops@.* password:");
       screen.line(PASSWORD).shows("sudo password");
       screen.line(PASSWORD).shows("Leader");
       assertThat(screen.text()).doesNotContain("horse");
@@ -179,17 +179,17 @@ final class LoginTest {
     var dump = operator.home().resolve("dump");
 
     try (var screen = onTerminal(operator, "exec web echo rows >" + dump)) {
-      screen.shows("sudo password of ops");
+      screen.shows("sudo password of lab-ops");
       screen.line(PASSWORD).shows("ENDED 0");
       assertThat(screen.text()).doesNotContain("horse");
     }
 
     assertThat(dump).hasContent("rows");
     awaitNoRelay();
-    assertThat(hosts.sh(1, "pgrep -u ops sshd")).as("the login stays").isNotEmpty();
+    assertThat(hosts.sh(1, "pgrep -u lab-ops sshd")).as("the login stays").isNotEmpty();
     var unattended = operator.type("ps");
     assertThat(unattended.exit()).isEqualTo(7);
-    assertThat(unattended.stderr()).contains("sudo refused ops");
+    assertThat(unattended.stderr()).contains("sudo refused lab-ops");
   }
 
   @Order(6)
@@ -316,13 +316,13 @@ final class LoginTest {
   private void allowSudo(String tag) {
     hosts.sh(
         1,
-        "echo 'ops ALL=(ALL:ALL) %sALL' | install -m 440 /dev/stdin /etc/sudoers.d/ops"
+        "echo 'lab-ops ALL=(ALL:ALL) %sALL' | install -m 440 /dev/stdin /etc/sudoers.d/lab-ops"
             .formatted(tag));
   }
 
   private void authorize(Path publicKey) {
-    hosts.host(1).install(publicKey, "/home/ops/.ssh/authorized_keys");
-    hosts.sh(1, "chown -R ops /home/ops");
+    hosts.host(1).install(publicKey, "/home/lab-ops/.ssh/authorized_keys");
+    hosts.sh(1, "chown -R lab-ops /home/lab-ops");
   }
 
   private static Path generateKey(Path file, String passphrase) {

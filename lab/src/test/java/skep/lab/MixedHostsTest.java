@@ -32,8 +32,8 @@ final class MixedHostsTest {
 
   private static final String ONLY_OPS =
       """
-      useradd -m -s /bin/sh -G sudo ops; echo 'ops:%s' | chpasswd
-      mv /root/.ssh /home/ops/; chown -R ops /home/ops
+      useradd -m -s /bin/sh -G sudo lab-ops; echo 'lab-ops:%s' | chpasswd
+      mv /root/.ssh /home/lab-ops/; chown -R lab-ops /home/lab-ops
       """
           .formatted(PASSWORD);
 
@@ -60,7 +60,7 @@ final class MixedHostsTest {
   /// The newer Engine is mounted over the files of the packages that h3 has to lose.
   @AutoClose private final BareHosts hosts = BareHosts.many(3, "--old-engine", "h3");
 
-  private final String firstTwo = " ops@" + hosts.host(1).address() + " " + hosts.login(2);
+  private final String firstTwo = " lab-ops@" + hosts.host(1).address() + " " + hosts.login(2);
 
   @AutoClose private TemurinServer temurin;
   private Operator operator;
@@ -146,7 +146,7 @@ final class MixedHostsTest {
     var refused = operator.type("bootstrap reset --confirm skep");
 
     assertThat(refused.exit()).isEqualTo(1);
-    assertThat(refused.stderr()).contains("cannot become root on", "sudo refused ops");
+    assertThat(refused.stderr()).contains("cannot become root on", "sudo refused lab-ops");
     assertThat(current(2)).isNotEmpty();
     assertThat(current(3)).isNotEmpty();
   }

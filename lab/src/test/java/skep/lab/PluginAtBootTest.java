@@ -31,8 +31,8 @@ final class PluginAtBootTest {
       [Install]
       WantedBy=multi-user.target
       END
-      useradd --create-home --groups docker ann
-      chown -R ann /srv/user
+      useradd --create-home --groups docker lab-ann
+      chown -R lab-ann /srv/user
       skep compose install --system
       """;
 
@@ -85,7 +85,7 @@ final class PluginAtBootTest {
   }
 
   private static Result asAnn(String script) {
-    return HOSTS.host(1).exec("su", "ann", "-s", "/bin/sh", "-c", "cd /srv/user; " + script);
+    return HOSTS.host(1).exec("su", "lab-ann", "-s", "/bin/sh", "-c", "cd /srv/user; " + script);
   }
 
   private static String sh(String script) {

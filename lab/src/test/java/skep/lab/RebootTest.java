@@ -92,9 +92,9 @@ final class RebootTest {
 
   private static final String SUDO_LOGIN =
       """
-      useradd --create-home --skel /dev/null --password '*' ops
-      cp -r /root/.ssh /home/ops/ && chown -R ops: /home/ops
-      echo 'ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ops
+      useradd --create-home --skel /dev/null --password '*' lab-ops
+      cp -r /root/.ssh /home/lab-ops/ && chown -R lab-ops: /home/lab-ops
+      echo 'lab-ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/lab-ops
       """;
 
   @AutoClose private final BareHosts hosts = BareHosts.withSystemd(3);
@@ -111,7 +111,7 @@ final class RebootTest {
     assumeTrue(Files.exists(Path.of(HAPROXY)), "apt install haproxy");
     ann = Operator.at(home);
     hosts.sh(2, SUDO_LOGIN);
-    var second = "ops@" + hosts.host(2).address();
+    var second = "lab-ops@" + hosts.host(2).address();
     ann.skep("bootstrap", "apply", "--yes", hosts.login(1), second, hosts.login(3)).ok();
     Files.createDirectory(home.resolve("shop"));
     var lab = hosts.lab();

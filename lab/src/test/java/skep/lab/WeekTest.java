@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /// The daily work of a first week with the stack `shop`, on two hosts with systemd: deploys, a
 /// rollback, a drain, a nightly job, a reboot and a power cut, and the history that they leave.
-/// Host 1 is the manager. Host 2 is a worker with the volume, and the colleague `ann` has sudo
+/// Host 1 is the manager. Host 2 is a worker with the volume, and the colleague `lab-ann` has sudo
 /// there.
 @Tag("slow")
 @TestMethodOrder(OrderAnnotation.class)
@@ -33,8 +33,8 @@ final class WeekTest {
 
   private static final String ACCOUNT =
       """
-      useradd -m -s /bin/sh -p '*' ann; cp -r /root/.ssh ~ann; chown -R ann ~ann
-      echo 'ann ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ann
+      useradd -m -s /bin/sh -p '*' lab-ann; cp -r /root/.ssh ~lab-ann; chown -R lab-ann ~lab-ann
+      echo 'lab-ann ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/lab-ann
       """;
 
   private static final String PROJECT =
@@ -177,7 +177,7 @@ final class WeekTest {
     onWorker(scale).ok();
 
     assertThat(ok("skep changes shop_web --format '{{.Who}}: {{.Details}}'"))
-        .contains("ann@docker-node02 as root: Replicas: 1 -> 3");
+        .contains("lab-ann@docker-node02 as root: Replicas: 1 -> 3");
   }
 
   @Test
@@ -247,7 +247,7 @@ final class WeekTest {
   private static Result onWorker(String command) {
     var config = Lab.run(SOON, List.of("ssh-config")).ok();
     return Result.of(
-        SOON, List.of("ssh", "-F", config, "ann@" + skep.host(2).address(), "sudo " + command));
+        SOON, List.of("ssh", "-F", config, "lab-ann@" + skep.host(2).address(), "sudo " + command));
   }
 
   /// Repeats a script until its output has all `texts`.
