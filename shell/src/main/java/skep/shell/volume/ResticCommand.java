@@ -120,7 +120,7 @@ final class ResticCommand {
         }
         out.writeBytes(bytes);
         if (out.checkError()) {
-          // Unlike a log, a check or a prune that is cut short must not exit with 0.
+          // This may cut `check` or `prune` short, so the exit code must not be 0.
           throw new UserError(
               Exit.FAILED,
               "stdout did not take all of restic's output, so its result is unknown",
