@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>skep</groupId>
   <artifactId>skep-parent</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>skep</name>
 

@@ -6,7 +6,7 @@
   <parent>
     <groupId>skep</groupId>
     <artifactId>skep-parent</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
   </parent>
   <artifactId>skep-api</artifactId>
   <name>skep api</name>

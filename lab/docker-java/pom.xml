@@ -7,7 +7,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>skep</groupId>
   <artifactId>skep-docker-java-tests</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
 
   <properties>
     <docker.java.version>3.7.1</docker.java.version>

@@ -160,8 +160,11 @@ public record Feature(String name, int level) {
   public static final Feature PATH_PROBES = new Feature("probing the paths between nodes", 49);
   public static final Feature NODE_BUILDS = new Feature("building on a node", 49);
 
-  /// The feature level of this version. The first format change after a release raises it by one.
-  public static final int LEVEL = 49;
+  /// The feature level of this release. Each release raises it by one.
+  public static final int LEVEL = 50;
+
+  /// The level of the previous release, which is the oldest that can share a swarm with this one.
+  public static final int OLDEST_LEVEL = 49;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {
