@@ -38,7 +38,6 @@ public final class BackupCalls {
       @Json.Property("Repository") BackupRepository repository,
       @Json.Property("Secrets") SortedMap<String, String> secrets,
       @Json.Property("Model") Optional<ScratchModel> model) {
-    @Json.Creator
     public RepositoryAccess {
       repository = Fields.need(repository, "Repository");
       secrets = Fields.map(secrets);
@@ -49,12 +48,6 @@ public final class BackupCalls {
     @Override
     public String toString() {
       return repository.location();
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public RepositoryAccess(BackupRepository repository, SortedMap<String, String> secrets) {
-      this(repository, secrets, Optional.empty());
     }
   }
 
@@ -102,39 +95,10 @@ public final class BackupCalls {
       @Json.Property("Previous") Optional<BackupRetention> previous,
       @Json.Property("Secrets") Optional<ProjectSecrets> secrets,
       @Json.Property("Parts") List<MountedPart> parts) {
-    @Json.Creator
     public BackupOrder {
       previous = Fields.option(previous);
       secrets = Fields.option(secrets);
       parts = Fields.list(parts);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public BackupOrder(
-        String volume,
-        BackupRun run,
-        RepositoryAccess access,
-        String swarm,
-        boolean mayCreate,
-        Optional<BackupRetention> previous,
-        Optional<ProjectSecrets> secrets) {
-      this(volume, run, access, swarm, mayCreate, previous, secrets, List.of());
-    }
-
-    public BackupOrder(
-        String volume,
-        BackupRun run,
-        RepositoryAccess access,
-        String swarm,
-        boolean mayCreate,
-        Optional<BackupRetention> previous) {
-      this(volume, run, access, swarm, mayCreate, previous, Optional.empty());
-    }
-
-    public BackupOrder(
-        String volume, BackupRun run, RepositoryAccess access, String swarm, boolean mayCreate) {
-      this(volume, run, access, swarm, mayCreate, Optional.empty());
     }
   }
 
@@ -145,7 +109,6 @@ public final class BackupCalls {
       @Json.Property("Step") String step,
       @Json.Property("Result") Optional<BackupResult> result,
       @Json.Property("Retention") Optional<BackupRetention> retention) {
-    @Json.Creator
     public BackupProgress {
       step = Fields.text(step);
       result = Fields.option(result);
@@ -154,12 +117,6 @@ public final class BackupCalls {
 
     public static BackupProgress of(BackupResult result) {
       return new BackupProgress("", Optional.of(result), Optional.empty());
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public BackupProgress(String step, Optional<BackupResult> result) {
-      this(step, result, Optional.empty());
     }
   }
 }

@@ -15,14 +15,7 @@ public record DataWarning(
     @Json.Property("Text") String text,
     @Json.Property("Fix") Optional<String> fix) {
 
-  @Json.Creator
   public DataWarning {
     fix = Fields.option(fix);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public DataWarning(String serviceId, String service, String text) {
-    this(serviceId, service, text, Optional.empty());
   }
 }

@@ -14,7 +14,6 @@ public record DryRun(
     @Json.Property("Causes") List<String> causes,
     @Json.Property("Warnings") List<String> warnings) {
 
-  @Json.Creator
   public DryRun {
     warnings = Fields.list(warnings);
     changes = Fields.list(changes);
@@ -37,11 +36,5 @@ public record DryRun(
   /// Returns a result without effects on tasks and without warnings.
   public static DryRun of(List<Change> changes) {
     return new DryRun(changes, List.of(), List.of());
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public DryRun(List<Change> changes, List<String> causes) {
-    this(changes, causes, List.of());
   }
 }

@@ -89,41 +89,9 @@ public record IngressPort(
       @Json.Property("Strangers") List<Stranger> strangers,
       @Json.Property("Firewall") Optional<FirewallCover> firewall) {
 
-    @Json.Creator
     public OnNode {
       strangers = Fields.list(strangers);
       firewall = Fields.option(firewall);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public OnNode(
-        String nodeId,
-        String node,
-        String address,
-        String state,
-        String text,
-        double connectionsPerSecond,
-        long accepted,
-        long active,
-        long refused,
-        long bytesIn,
-        long bytesOut,
-        List<Stranger> strangers) {
-      this(
-          nodeId,
-          node,
-          address,
-          state,
-          text,
-          connectionsPerSecond,
-          accepted,
-          active,
-          refused,
-          bytesIn,
-          bytesOut,
-          strangers,
-          Optional.empty());
     }
   }
 

@@ -45,7 +45,6 @@ public record ManagerReport(
     @Json.Property("FailingJobs") List<String> failingJobs,
     @Json.Property("Heard") HeardNodes heard) {
 
-  @Json.Creator
   public ManagerReport {
     role = Fields.text(role);
     standing = Fields.text(standing);
@@ -108,17 +107,9 @@ public record ManagerReport(
       @Json.Property("LastContactMs") Optional<Long> lastContactMs,
       @Json.Property("Behind") boolean isBehind) {
 
-    @Json.Creator
     public Member {
       matchIndex = Fields.option(matchIndex);
       lastContactMs = Fields.option(lastContactMs);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public Member(
-        String id, boolean answers, Optional<Long> matchIndex, Optional<Long> lastContactMs) {
-      this(id, answers, matchIndex, lastContactMs, false);
     }
   }
 
@@ -172,7 +163,6 @@ public record ManagerReport(
       @Json.Property("Managers") List<Row> managers,
       @Json.Property("Level") int level) {
 
-    @Json.Creator
     public Survey {
       managers = Fields.list(managers);
     }
@@ -209,79 +199,5 @@ public record ManagerReport(
     public List<Row> silent() {
       return managers.stream().filter(row -> row.report().isEmpty()).toList();
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public Survey(
-        String clusterId,
-        String clusterName,
-        String self,
-        boolean hasQuorum,
-        String best,
-        List<Row> managers) {
-      this(clusterId, clusterName, self, hasQuorum, best, managers, 0);
-    }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ManagerReport(
-      String id,
-      String role,
-      String standing,
-      long term,
-      Optional<String> leader,
-      long commitIndex,
-      long lastIndex,
-      Instant now,
-      Instant certificateIssued,
-      Instant certificateExpires,
-      List<Member> members,
-      Optional<Long> writeAgeMs,
-      List<String> failingJobs) {
-    this(
-        id,
-        role,
-        standing,
-        term,
-        leader,
-        commitIndex,
-        lastIndex,
-        now,
-        certificateIssued,
-        certificateExpires,
-        members,
-        writeAgeMs,
-        failingJobs,
-        HeardNodes.NONE);
-  }
-
-  public ManagerReport(
-      String id,
-      String role,
-      String standing,
-      long term,
-      Optional<String> leader,
-      long commitIndex,
-      long lastIndex,
-      Instant now,
-      Instant certificateIssued,
-      Instant certificateExpires,
-      List<Member> members,
-      Optional<Long> writeAgeMs) {
-    this(
-        id,
-        role,
-        standing,
-        term,
-        leader,
-        commitIndex,
-        lastIndex,
-        now,
-        certificateIssued,
-        certificateExpires,
-        members,
-        writeAgeMs,
-        List.of());
   }
 }

@@ -84,17 +84,10 @@ public record MountSources(
       @Json.Property("Image") String image,
       @Json.Property("Paths") List<String> paths,
       @Json.Property("Ports") List<Integer> ports) {
-    @Json.Creator
     public DeclaredVolumes {
       image = Fields.text(image);
       paths = Fields.list(paths);
       ports = Fields.list(ports);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public DeclaredVolumes(String image, List<String> paths) {
-      this(image, paths, List.of());
     }
   }
 }

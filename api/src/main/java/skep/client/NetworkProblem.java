@@ -22,7 +22,6 @@ public record NetworkProblem(
     @Json.Property("Fix") String fix,
     @Json.Property("Services") List<String> services) {
 
-  @Json.Creator
   public NetworkProblem {
     nodeId = Fields.text(nodeId);
     node = Fields.text(node);
@@ -39,11 +38,5 @@ public record NetworkProblem(
   /// The problem in words, without its node and network.
   public String explained() {
     return network.isEmpty() ? "names lead to tasks, not to virtual addresses: " + text : text;
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public NetworkProblem(String nodeId, String node, String network, String text) {
-    this(nodeId, node, network, text, "", List.of());
   }
 }

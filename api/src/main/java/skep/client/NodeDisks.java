@@ -49,20 +49,12 @@ public record NodeDisks(
       @Json.Property("Free") long free,
       @Json.Property("Inodes") long inodes,
       @Json.Property("FreeInodes") long freeInodes) {
-    @Json.Creator
-    public DiskSpace {}
 
     /// Less than 10 % and less than 10 GiB are free. A disk that was nearly full needs half as much
     /// again, so that one near the threshold is not reported over and over.
     public boolean isNearlyFull(boolean wasNearlyFull) {
       long threshold = Math.min(size / 10, 10L << 30);
       return free < (wasNearlyFull ? threshold + threshold / 2 : threshold);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public DiskSpace(String directory, long size, long free) {
-      this(directory, size, free, 0, 0);
     }
   }
 

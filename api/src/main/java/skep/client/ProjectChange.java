@@ -4,7 +4,6 @@ import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import skep.model.ClusterObject.Version;
 import skep.model.Fields;
 
@@ -27,7 +26,6 @@ public record ProjectChange(
     @Json.Property("Sources") List<ServicesSource> sources,
     @Json.Property("Authors") SortedMap<String, String> authors) {
 
-  @Json.Creator
   public ProjectChange {
     variablesRead = Fields.option(variablesRead);
     servicesRead = Fields.map(servicesRead);
@@ -56,16 +54,5 @@ public record ProjectChange(
       services = Fields.list(services);
       data = Fields.text(data);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ProjectChange(
-      Optional<Version> variablesRead,
-      SortedMap<String, Version> servicesRead,
-      SortedMap<String, String> set,
-      List<String> removed,
-      List<ServicesSource> sources) {
-    this(variablesRead, servicesRead, set, removed, sources, new TreeMap<>());
   }
 }

@@ -22,7 +22,6 @@ public record ReportedProblem(
     @Json.Property("Fix") String fix,
     @Json.Property("Services") List<String> services) {
 
-  @Json.Creator
   public ReportedProblem {
     kind = Fields.text(kind);
     id = Fields.text(id);
@@ -44,12 +43,5 @@ public record ReportedProblem(
   public static ReportedProblem of(
       String kind, String id, String name, boolean isError, String cause, String text, String fix) {
     return new ReportedProblem(kind, id, name, isError, cause, text, fix, List.of());
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ReportedProblem(
-      String kind, String id, String name, boolean isError, String cause, String text, String fix) {
-    this(kind, id, name, isError, cause, text, fix, List.of());
   }
 }

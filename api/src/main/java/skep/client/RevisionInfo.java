@@ -28,7 +28,6 @@ public record RevisionInfo(
     @Json.Property("RollbackTo") long rollbackTo,
     @Json.Property("Deployment") Optional<Deployment> deployment,
     @Json.Property("Release") Optional<ReleaseState> release) {
-  @Json.Creator
   public RevisionInfo {
     changes = Fields.list(changes);
     source = Fields.or(source, RevisionSource.NONE);
@@ -95,30 +94,5 @@ public record RevisionInfo(
   /// `rollback to 3`; empty if it is no rollback.
   public String rollbackText() {
     return source.isRollback() ? "rollback" + (rollbackTo == 0 ? "" : " to " + rollbackTo) : "";
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public RevisionInfo(
-      long number,
-      Instant createdAt,
-      List<String> changes,
-      RevisionSource source,
-      long rollbackTo,
-      Optional<Deployment> deployment) {
-    this(number, createdAt, changes, source, rollbackTo, deployment, Optional.empty());
-  }
-
-  public RevisionInfo(
-      long number,
-      Instant createdAt,
-      List<String> changes,
-      RevisionSource source,
-      long rollbackTo) {
-    this(number, createdAt, changes, source, rollbackTo, Optional.empty());
-  }
-
-  public RevisionInfo(long number, Instant createdAt, List<String> changes) {
-    this(number, createdAt, changes, RevisionSource.NONE, 0);
   }
 }

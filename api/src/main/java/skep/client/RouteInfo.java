@@ -86,7 +86,6 @@ public record RouteInfo(
   /// An older service has the same route, or nothing can be made of the labels.
   public static final String UNUSED = "unused";
 
-  @Json.Creator
   public RouteInfo {
     maintenance = Fields.text(maintenance);
     failingSince = Fields.option(failingSince);
@@ -165,112 +164,5 @@ public record RouteInfo(
     public RequestsOfNode {
       answers = Fields.list(answers);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public RouteInfo(
-      String route,
-      String serviceId,
-      String service,
-      int targetPort,
-      String tls,
-      List<String> options,
-      String state,
-      List<String> notes,
-      double requestsPerSecond,
-      double errorsPerSecond,
-      int p95Millis,
-      long active,
-      List<RouteTask> tasks,
-      List<RequestsOfNode> nodes,
-      String maintenance,
-      Optional<Instant> failingSince) {
-    this(
-        route,
-        serviceId,
-        service,
-        targetPort,
-        tls,
-        options,
-        state,
-        notes,
-        requestsPerSecond,
-        errorsPerSecond,
-        p95Millis,
-        active,
-        tasks,
-        nodes,
-        maintenance,
-        failingSince,
-        false);
-  }
-
-  public RouteInfo(
-      String route,
-      String serviceId,
-      String service,
-      int targetPort,
-      String tls,
-      List<String> options,
-      String state,
-      List<String> notes,
-      double requestsPerSecond,
-      double errorsPerSecond,
-      int p95Millis,
-      long active,
-      List<RouteTask> tasks,
-      List<RequestsOfNode> nodes,
-      String maintenance) {
-    this(
-        route,
-        serviceId,
-        service,
-        targetPort,
-        tls,
-        options,
-        state,
-        notes,
-        requestsPerSecond,
-        errorsPerSecond,
-        p95Millis,
-        active,
-        tasks,
-        nodes,
-        maintenance,
-        Optional.empty());
-  }
-
-  public RouteInfo(
-      String route,
-      String serviceId,
-      String service,
-      int targetPort,
-      String tls,
-      List<String> options,
-      String state,
-      List<String> notes,
-      double requestsPerSecond,
-      double errorsPerSecond,
-      int p95Millis,
-      long active,
-      List<RouteTask> tasks,
-      List<RequestsOfNode> nodes) {
-    this(
-        route,
-        serviceId,
-        service,
-        targetPort,
-        tls,
-        options,
-        state,
-        notes,
-        requestsPerSecond,
-        errorsPerSecond,
-        p95Millis,
-        active,
-        tasks,
-        nodes,
-        "");
   }
 }

@@ -28,16 +28,9 @@ public record ServiceCreated(
       @Json.Property("Warnings") List<String> warnings,
       @Json.Property("SkepSpecVersion") Optional<Version> specVersion) {
 
-    @Json.Creator
     public ServiceUpdated {
       specVersion = Fields.option(specVersion);
       warnings = Fields.list(warnings);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public ServiceUpdated(List<String> warnings) {
-      this(warnings, Optional.empty());
     }
   }
 }

@@ -31,7 +31,6 @@ public record StackDocument(
   /// The response is in the log, and it can be longer than a text that earlier versions read.
   public static final Feature FEATURE = Feature.STACK_DOCUMENTS;
 
-  @Json.Creator
   public StackDocument {
     networks = map(networks);
     secrets = map(secrets);
@@ -65,7 +64,6 @@ public record StackDocument(
       @Json.Property("Settled") boolean isSettled,
       @Json.Property("IgnoresClusters") boolean ignoresClusters) {
 
-    @Json.Creator
     public StackChanges {
       changes = Fields.list(changes);
       warnings = Fields.list(warnings);
@@ -94,21 +92,6 @@ public record StackDocument(
     public static StackChanges of(List<StackChange> changes, int unchanged, List<String> warnings) {
       return new StackChanges(changes, unchanged, warnings, Optional.empty(), false, false);
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public StackChanges(
-        List<StackChange> changes,
-        int unchanged,
-        List<String> warnings,
-        Optional<String> deployment,
-        boolean isSettled) {
-      this(changes, unchanged, warnings, deployment, isSettled, false);
-    }
-
-    public StackChanges(List<StackChange> changes, int unchanged, List<String> warnings) {
-      this(changes, unchanged, warnings, Optional.empty(), false);
-    }
   }
 
   /// One object of a stack that changes.
@@ -134,25 +117,5 @@ public record StackDocument(
     public StackChange {
       details = Fields.list(details);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public StackDocument(
-      SortedMap<String, CreateNetwork> networks,
-      SortedMap<String, FileSpec> secrets,
-      SortedMap<String, FileSpec> configs,
-      SortedMap<String, ServiceSpec> services,
-      Optional<ProjectChange> project,
-      Optional<StackOrigin> origin) {
-    this(networks, secrets, configs, services, project, origin, List.of());
-  }
-
-  public StackDocument(
-      SortedMap<String, CreateNetwork> networks,
-      SortedMap<String, FileSpec> secrets,
-      SortedMap<String, FileSpec> configs,
-      SortedMap<String, ServiceSpec> services) {
-    this(networks, secrets, configs, services, Optional.empty(), Optional.empty());
   }
 }

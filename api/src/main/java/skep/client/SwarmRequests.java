@@ -36,7 +36,6 @@ public final class SwarmRequests {
       @Json.Property("DataPathAddr") String dataPathAddr,
       @Json.Property("DataPathPort") int dataPathPort) {
 
-    @Json.Creator
     public InitRequest {
       listenAddr = Fields.text(listenAddr);
       advertiseAddr = Fields.text(advertiseAddr);
@@ -44,28 +43,6 @@ public final class SwarmRequests {
       spec = Fields.option(spec);
       defaultAddrPool = Fields.list(defaultAddrPool);
       dataPathAddr = Fields.text(dataPathAddr);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public InitRequest(
-        String listenAddr,
-        String advertiseAddr,
-        boolean forceNewCluster,
-        boolean autoLockManagers,
-        Optional<Availability> availability,
-        Optional<ClusterSpec> spec) {
-      this(
-          listenAddr,
-          advertiseAddr,
-          forceNewCluster,
-          autoLockManagers,
-          availability,
-          spec,
-          List.of(),
-          0,
-          "",
-          0);
     }
   }
 
@@ -83,7 +60,6 @@ public final class SwarmRequests {
       @Json.Property("Availability") Optional<Availability> availability,
       @Json.Property("DataPathAddr") String dataPathAddr) {
 
-    @Json.Creator
     public JoinRequest {
       dataPathAddr = Fields.text(dataPathAddr);
       listenAddr = Fields.text(listenAddr);
@@ -96,17 +72,6 @@ public final class SwarmRequests {
     @Override
     public String toString() {
       return "JoinRequest[remoteAddrs=" + remoteAddrs + ", joinToken=***]";
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public JoinRequest(
-        String listenAddr,
-        String advertiseAddr,
-        List<String> remoteAddrs,
-        String joinToken,
-        Optional<Availability> availability) {
-      this(listenAddr, advertiseAddr, remoteAddrs, joinToken, availability, "");
     }
   }
 

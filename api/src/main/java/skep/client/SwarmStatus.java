@@ -70,7 +70,6 @@ public record SwarmStatus(
     @Json.Property("Capacity") Optional<TaskCapacity> capacity,
     @Json.Property("Health") Optional<ReportedHealth> health) {
 
-  @Json.Creator
   public SwarmStatus {
     leader = Fields.option(leader);
     warnings = Fields.list(warnings);
@@ -93,28 +92,12 @@ public record SwarmStatus(
       @Json.Property("ListsReleases") boolean listsReleases,
       @Json.Property("SharedHosts") List<SharedHost> sharedHosts,
       @Json.Property("Clusters") List<ClusterInfo> clusters) {
-    @Json.Creator
     public ReportedHealth {
       problems = Fields.list(problems);
       waitingNotices = Fields.option(waitingNotices);
       releases = Fields.list(releases);
       sharedHosts = Fields.list(sharedHosts);
       clusters = Fields.list(clusters);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public ReportedHealth(
-        List<ReportedProblem> problems,
-        Optional<Long> waitingNotices,
-        List<SuspectRelease> releases,
-        boolean listsReleases,
-        List<SharedHost> sharedHosts) {
-      this(problems, waitingNotices, releases, listsReleases, sharedHosts, List.of());
-    }
-
-    public ReportedHealth(List<ReportedProblem> problems, Optional<Long> waitingNotices) {
-      this(problems, waitingNotices, List.of(), false, List.of());
     }
   }
 
@@ -196,7 +179,6 @@ public record SwarmStatus(
       @Json.Property("ClockSkewMs") Optional<Long> clockSkewMs,
       @Json.Property("Problem") Optional<String> problem) {
 
-    @Json.Creator
     public Manager {
       lastIndex = Fields.option(lastIndex);
       lag = Fields.option(lag);
@@ -212,37 +194,6 @@ public record SwarmStatus(
         return hostname;
       }
       return id.isEmpty() ? addr : id;
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public Manager(
-        String id,
-        String hostname,
-        String addr,
-        String role,
-        boolean voter,
-        boolean reachable,
-        boolean leader,
-        Optional<Long> lastIndex,
-        Optional<Long> lag,
-        Optional<Instant> lastContact,
-        Optional<Instant> certificateExpires,
-        Optional<Long> clockSkewMs) {
-      this(
-          id,
-          hostname,
-          addr,
-          role,
-          voter,
-          reachable,
-          leader,
-          lastIndex,
-          lag,
-          lastContact,
-          certificateExpires,
-          clockSkewMs,
-          Optional.empty());
     }
   }
 
@@ -301,103 +252,5 @@ public record SwarmStatus(
         return Optional.empty();
       }
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public SwarmStatus(
-      String clusterId,
-      String source,
-      Instant now,
-      Instant asOf,
-      boolean linearizable,
-      long revision,
-      String state,
-      String self,
-      String role,
-      long term,
-      Optional<String> leader,
-      long leaderlessMs,
-      long commitIndex,
-      long lastIndex,
-      int voters,
-      int reachable,
-      int quorum,
-      int tolerance,
-      boolean writable,
-      List<String> warnings,
-      List<Manager> managers,
-      Optional<TaskCapacity> capacity) {
-    this(
-        clusterId,
-        source,
-        now,
-        asOf,
-        linearizable,
-        revision,
-        state,
-        self,
-        role,
-        term,
-        leader,
-        leaderlessMs,
-        commitIndex,
-        lastIndex,
-        voters,
-        reachable,
-        quorum,
-        tolerance,
-        writable,
-        warnings,
-        managers,
-        capacity,
-        Optional.empty());
-  }
-
-  public SwarmStatus(
-      String clusterId,
-      String source,
-      Instant now,
-      Instant asOf,
-      boolean linearizable,
-      long revision,
-      String state,
-      String self,
-      String role,
-      long term,
-      Optional<String> leader,
-      long leaderlessMs,
-      long commitIndex,
-      long lastIndex,
-      int voters,
-      int reachable,
-      int quorum,
-      int tolerance,
-      boolean writable,
-      List<String> warnings,
-      List<Manager> managers) {
-    this(
-        clusterId,
-        source,
-        now,
-        asOf,
-        linearizable,
-        revision,
-        state,
-        self,
-        role,
-        term,
-        leader,
-        leaderlessMs,
-        commitIndex,
-        lastIndex,
-        voters,
-        reachable,
-        quorum,
-        tolerance,
-        writable,
-        warnings,
-        managers,
-        Optional.empty());
   }
 }

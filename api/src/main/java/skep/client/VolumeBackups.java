@@ -70,7 +70,6 @@ public final class VolumeBackups {
       @Json.Property("Node") String node,
       @Json.Property("Load") Optional<DumpLoad> load,
       @Json.Property("Arguments") List<String> arguments) {
-    @Json.Creator
     public BackupRequest {
       options = Fields.map(options);
       node = Fields.text(node);
@@ -80,12 +79,6 @@ public final class VolumeBackups {
 
     public static BackupRequest of(SortedMap<String, String> options, String node) {
       return new BackupRequest(options, node, Optional.empty(), List.of());
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public BackupRequest(SortedMap<String, String> options, String node) {
-      this(options, node, Optional.empty(), List.of());
     }
   }
 
@@ -122,17 +115,10 @@ public final class VolumeBackups {
       @Json.Property("MaxPauseMillis") long maxPauseMillis,
       @Json.Property("Command") String command,
       @Json.Property("Copy") String copy) {
-    @Json.Creator
     public ExportSpec {
       copy = Fields.text(copy);
       source = Fields.need(source, "Source");
       command = Fields.text(command);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public ExportSpec(BackupSource source, long maxPauseMillis, String command) {
-      this(source, maxPauseMillis, command, "");
     }
   }
 
@@ -158,7 +144,6 @@ public final class VolumeBackups {
       @Json.Property("Sources") SortedMap<String, String> sources,
       @Json.Property("Bound") List<VolumeCreation> bound,
       @Json.Property("Emptied") List<String> emptied) {
-    @Json.Creator
     public RestoreSpec {
       snapshot = Fields.text(snapshot);
       sources = Fields.map(sources);
@@ -168,17 +153,6 @@ public final class VolumeBackups {
 
     public static RestoreSpec of(String snapshot, SortedMap<String, String> sources) {
       return new RestoreSpec(snapshot, sources, List.of(), List.of());
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public RestoreSpec(
-        String snapshot, SortedMap<String, String> sources, List<VolumeCreation> bound) {
-      this(snapshot, sources, bound, List.of());
-    }
-
-    public RestoreSpec(String snapshot, SortedMap<String, String> sources) {
-      this(snapshot, sources, List.of());
     }
   }
 
@@ -211,7 +185,6 @@ public final class VolumeBackups {
 
     private static final int SHORT_ID_CHARS = 8;
 
-    @Json.Creator
     public BackupSnapshot {
       volumes = Fields.list(volumes);
       sizeBytes = Fields.option(sizeBytes);
@@ -239,54 +212,6 @@ public final class VolumeBackups {
 
     public static String shortId(String id) {
       return id.substring(0, Math.min(SHORT_ID_CHARS, id.length()));
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public BackupSnapshot(
-        String id,
-        Instant takenAt,
-        List<String> volumes,
-        boolean isDump,
-        boolean isPlanned,
-        String swarm,
-        Optional<Long> sizeBytes,
-        Optional<String> lastGood,
-        boolean isIncomplete) {
-      this(id, takenAt, volumes, isDump, isPlanned, swarm, sizeBytes, lastGood, isIncomplete, "");
-    }
-
-    public BackupSnapshot(
-        String id,
-        Instant takenAt,
-        List<String> volumes,
-        boolean isDump,
-        boolean isPlanned,
-        String swarm,
-        Optional<Long> sizeBytes,
-        Optional<String> lastGood) {
-      this(id, takenAt, volumes, isDump, isPlanned, swarm, sizeBytes, lastGood, false);
-    }
-
-    public BackupSnapshot(
-        String id,
-        Instant takenAt,
-        List<String> volumes,
-        boolean isDump,
-        boolean isPlanned,
-        String swarm,
-        Optional<Long> sizeBytes) {
-      this(id, takenAt, volumes, isDump, isPlanned, swarm, sizeBytes, Optional.empty());
-    }
-
-    public BackupSnapshot(
-        String id,
-        Instant takenAt,
-        List<String> volumes,
-        boolean isDump,
-        boolean isPlanned,
-        String swarm) {
-      this(id, takenAt, volumes, isDump, isPlanned, swarm, Optional.empty());
     }
   }
 }

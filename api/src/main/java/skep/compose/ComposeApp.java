@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.spec.ProjectBackup;
-import skep.text.Value;
 
 /// A project as `skep up` reads it: found and understood by Docker Compose's rules, and converted
 /// to an ordinary stack that has the project's name.
@@ -284,36 +283,5 @@ public record ComposeApp(
           "invalid project name \"%s\": choose one of lower-case letters, digits, - and _ with -p"
               .formatted(name));
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ComposeApp(
-      String directory,
-      List<String> files,
-      StackSpecs specs,
-      SortedMap<String, ComposeBuild> builds,
-      SortedSet<String> omitted,
-      ComposeMounts mounts,
-      VariableUses variables,
-      ProjectInputs inputs) {
-    this(directory, files, specs, builds, omitted, mounts, variables, inputs, FixedAddresses.NONE);
-  }
-
-  public ComposeApp(
-      String directory,
-      List<String> files,
-      StackSpecs specs,
-      SortedMap<String, ComposeBuild> builds,
-      SortedSet<String> omitted) {
-    this(
-        directory,
-        files,
-        specs,
-        builds,
-        omitted,
-        ComposeMounts.NONE,
-        VariableUses.NONE,
-        new ProjectInputs(Value.noFields()));
   }
 }

@@ -50,11 +50,4 @@ public record ComposeMounts(
   ///
   /// @param service its name in the swarm; likewise `source`
   public record VolumesFrom(String service, String source, boolean isReadOnly) {}
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ComposeMounts(
-      List<FileUse> files, List<VolumesFrom> volumesFrom, SortedMap<String, String> openPorts) {
-    this(files, volumesFrom, openPorts, List.of());
-  }
 }

@@ -143,11 +143,4 @@ public record FixedAddresses(
           map.fields().values().stream().anyMatch(n -> contains(n, pattern));
     };
   }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public FixedAddresses(
-      List<FixedAddress> all, List<String> ipv6Networks, List<Fault> faults, List<Fault> warnings) {
-    this(all, ipv6Networks, faults, warnings, List.of());
-  }
 }

@@ -48,15 +48,4 @@ public record ProjectOptions(
   public static ProjectOptions of(ComposeProject.Source source) {
     return new ProjectOptions(source, "", "", List.of(), List.of(), StoredVariables.NONE);
   }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ProjectOptions(
-      ComposeProject.Source source,
-      String name,
-      String directory,
-      List<String> envFiles,
-      List<String> services) {
-    this(source, name, directory, envFiles, services, StoredVariables.NONE);
-  }
 }

@@ -21,7 +21,6 @@ public record BackupInfo(
     @Json.Property("Retention") Optional<BackupRetention> retention,
     @Json.Property("Verification") Optional<BackupVerification> verification) {
 
-  @Json.Creator
   public BackupInfo {
     last = Fields.option(last);
     volume = Fields.text(volume);
@@ -39,17 +38,5 @@ public record BackupInfo(
         .filter(
             it -> it.isHeldUnder(plan) && !it.lastGood().equals(last.map(BackupResult::snapshot)))
         .map(BackupRetention::hold);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public BackupInfo(
-      Optional<BackupResult> last,
-      String volume,
-      Optional<BackupPlan> plan,
-      Optional<Instant> nextRun,
-      Optional<Instant> runningSince,
-      String failure) {
-    this(last, volume, plan, nextRun, runningSince, failure, Optional.empty(), Optional.empty());
   }
 }

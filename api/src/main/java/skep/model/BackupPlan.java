@@ -33,7 +33,6 @@ public record BackupPlan(
     @Json.Property("Live") Optional<Boolean> live)
     implements BackupPlanBuilder.With {
 
-  @Json.Creator
   public BackupPlan {
     repository = Fields.need(repository, "Repository");
     schedule = Fields.option(schedule);
@@ -118,48 +117,5 @@ public record BackupPlan(
           .filter(name -> !name.isEmpty())
           .toList();
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public BackupPlan(
-      BackupRepository repository,
-      Optional<JobSchedule> schedule,
-      SortedMap<String, String> keep,
-      long maxPauseMillis,
-      long timeoutMillis,
-      String command,
-      String service,
-      Optional<VerifyPlan> verify) {
-    this(
-        repository,
-        schedule,
-        keep,
-        maxPauseMillis,
-        timeoutMillis,
-        command,
-        service,
-        verify,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  public BackupPlan(
-      BackupRepository repository,
-      Optional<JobSchedule> schedule,
-      SortedMap<String, String> keep,
-      long maxPauseMillis,
-      long timeoutMillis,
-      String command,
-      String service) {
-    this(
-        repository,
-        schedule,
-        keep,
-        maxPauseMillis,
-        timeoutMillis,
-        command,
-        service,
-        Optional.empty());
   }
 }

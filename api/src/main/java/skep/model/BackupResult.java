@@ -36,7 +36,6 @@ public record BackupResult(
     @Json.Property("Unsaved") Optional<List<String>> unsaved)
     implements BackupResultBuilder.With {
 
-  @Json.Creator
   public BackupResult {
     runId = Fields.text(runId);
     destination = Fields.text(destination);
@@ -62,31 +61,5 @@ public record BackupResult(
   /// Whether it is a snapshot of files in a repository, which `skep volume restore` can install.
   public boolean isRestorable() {
     return takenAt.isPresent() && !snapshot.isEmpty() && !isDump;
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public BackupResult(
-      String runId,
-      String destination,
-      String node,
-      List<String> volumes,
-      Optional<Instant> takenAt,
-      String snapshot,
-      long sizeBytes,
-      boolean isDump,
-      String error) {
-    this(
-        runId,
-        destination,
-        node,
-        volumes,
-        takenAt,
-        snapshot,
-        sizeBytes,
-        isDump,
-        error,
-        Optional.empty(),
-        Optional.empty());
   }
 }

@@ -16,7 +16,6 @@ public record CanaryCounts(
     @Json.Property("Visitors") Optional<VisitorCounts> visitors) {
   public static final CanaryCounts NONE = new CanaryCounts(0, 0, 0, 0, Optional.empty());
 
-  @Json.Creator
   public CanaryCounts {
     visitors = Fields.option(visitors);
   }
@@ -70,11 +69,5 @@ public record CanaryCounts(
   public String text(String subject) {
     return "%s failed %d of %d requests, the old tasks %d of %d"
         .formatted(subject, failed, requests, oldFailed, oldRequests);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public CanaryCounts(long requests, long failed, long oldRequests, long oldFailed) {
-    this(requests, failed, oldRequests, oldFailed, Optional.empty());
   }
 }

@@ -34,7 +34,6 @@ public record Cluster(
   /// What a stored swarm without a pool has. New swarms get {@link AddressPool#DEFAULT}.
   private static final List<String> DEFAULT_POOL = List.of("10.0.0.0/8");
 
-  @Json.Creator
   public Cluster {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -104,30 +103,5 @@ public record Cluster(
     public String toString() {
       return "JoinTokens[***]";
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public Cluster(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      ClusterSpec spec,
-      Optional<TlsInfo> tlsInfo,
-      boolean rootRotationInProgress,
-      Optional<JoinTokens> joinTokens) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        tlsInfo,
-        rootRotationInProgress,
-        joinTokens,
-        List.of(),
-        0,
-        0);
   }
 }

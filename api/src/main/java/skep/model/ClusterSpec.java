@@ -277,7 +277,6 @@ public record ClusterSpec(
     public static final IngressConfig DEFAULTS =
         new IngressConfig(Optional.empty(), Optional.empty(), List.of(), List.of());
 
-    @Json.Creator
     public IngressConfig {
       removalDeadline = Fields.option(removalDeadline);
       drainGrace = Fields.option(drainGrace);
@@ -300,12 +299,6 @@ public record ClusterSpec(
     private static Duration atMost(Duration given) {
       return given.compareTo(MAX) > 0 ? MAX : given;
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public IngressConfig(Optional<Duration> removalDeadline, Optional<Duration> drainGrace) {
-      this(removalDeadline, drainGrace, List.of(), List.of());
-    }
   }
 
   /// The CA of public HTTPS hosts, which speaks ACME (skep's own).
@@ -327,7 +320,6 @@ public record ClusterSpec(
 
     public static final AcmeConfig DEFAULTS = new AcmeConfig("", "", "", Optional.empty(), false);
 
-    @Json.Creator
     public AcmeConfig {
       email = Fields.text(email);
       url = Fields.text(url);
@@ -343,16 +335,6 @@ public record ClusterSpec(
 
     public String directory() {
       return url.isEmpty() ? LETS_ENCRYPT : url;
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public AcmeConfig(String email, String url, String caPem, Optional<ExternalAccount> account) {
-      this(email, url, caPem, account, false);
-    }
-
-    public AcmeConfig(String email, String url, String caPem) {
-      this(email, url, caPem, Optional.empty());
     }
   }
 

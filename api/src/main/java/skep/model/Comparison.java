@@ -33,7 +33,6 @@ public record Comparison(
     @Json.Property("Admitted") Optional<List<String>> admitted)
     implements ComparisonBuilder.With {
 
-  @Json.Creator
   public Comparison {
     urlTimeout = Fields.or(urlTimeout, Duration.ZERO);
     outcome = Fields.need(outcome, "Outcome");
@@ -73,28 +72,5 @@ public record Comparison(
 
   public Comparison withoutUrlWait() {
     return withAwaitsUrl(false).withUrlDeadline(Optional.empty()).withReason("");
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public Comparison(
-      boolean takesBack,
-      boolean followsVisitors,
-      Duration urlTimeout,
-      CanaryOutcome outcome,
-      String reason,
-      boolean awaitsUrl,
-      Optional<Instant> urlDeadline,
-      Optional<Instant> doubtedUntil) {
-    this(
-        takesBack,
-        followsVisitors,
-        urlTimeout,
-        outcome,
-        reason,
-        awaitsUrl,
-        urlDeadline,
-        doubtedUntil,
-        Optional.empty());
   }
 }

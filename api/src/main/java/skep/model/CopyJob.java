@@ -30,7 +30,6 @@ public record CopyJob(
     @Json.Property("Images") List<JobImage> images,
     @Json.Property("KnownRounds") List<VolumeRound> knownRounds,
     @Json.Property("ChecksRounds") boolean checksRounds) {
-  @Json.Creator
   public CopyJob {
     id = Fields.need(id, "ID");
     action = Fields.need(action, "Action");
@@ -119,28 +118,5 @@ public record CopyJob(
       copyId = Fields.need(copyId, "CopyID");
       volumes = Fields.list(volumes);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public CopyJob(
-      String id,
-      CopyAction action,
-      CopyLocation copy,
-      SortedMap<String, Marker> volumes,
-      String sourceId,
-      Duration maxPause,
-      List<JobImage> images) {
-    this(id, action, copy, volumes, sourceId, maxPause, images, List.of(), false);
-  }
-
-  public CopyJob(
-      String id,
-      CopyAction action,
-      CopyLocation copy,
-      SortedMap<String, Marker> volumes,
-      String sourceId,
-      Duration maxPause) {
-    this(id, action, copy, volumes, sourceId, maxPause, List.of());
   }
 }

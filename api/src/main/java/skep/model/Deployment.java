@@ -53,7 +53,6 @@ public record Deployment(
   public static final ObjectKind<Deployment> KIND =
       new ObjectKind<>("Deployment", "DEPLOYMENT", Deployment.class, Access.HIDDEN);
 
-  @Json.Creator
   public Deployment {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -181,7 +180,6 @@ public record Deployment(
       @Json.Property("Prior") Optional<PriorState> prior)
       implements ServiceRolloutBuilder.With {
 
-    @Json.Creator
     public ServiceRollout {
       id = Fields.need(id, "ID");
       name = Fields.text(name);
@@ -215,71 +213,6 @@ public record Deployment(
           .or(() -> comparison.flatMap(Comparison::urlDeadline))
           .or(() -> comparison.flatMap(Comparison::doubtedUntil))
           .or(() -> canary.filter(CanaryProgress::isOpen).flatMap(CanaryProgress::endsAt));
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public ServiceRollout(
-        String id,
-        String name,
-        Version specVersion,
-        Version since,
-        boolean isOptional,
-        boolean wantsTasks,
-        boolean isUpdate,
-        RolloutPhase phase,
-        Optional<Instant> stableSince,
-        String reason,
-        String hint,
-        Optional<CanaryProgress> canary,
-        Optional<Comparison> comparison,
-        Optional<Instant> deadline) {
-      this(
-          id,
-          name,
-          specVersion,
-          since,
-          isOptional,
-          wantsTasks,
-          isUpdate,
-          phase,
-          stableSince,
-          reason,
-          hint,
-          canary,
-          comparison,
-          deadline,
-          Optional.empty());
-    }
-
-    public ServiceRollout(
-        String id,
-        String name,
-        Version specVersion,
-        Version since,
-        boolean isOptional,
-        boolean wantsTasks,
-        boolean isUpdate,
-        RolloutPhase phase,
-        Optional<Instant> stableSince,
-        String reason,
-        String hint,
-        Optional<CanaryProgress> canary) {
-      this(
-          id,
-          name,
-          specVersion,
-          since,
-          isOptional,
-          wantsTasks,
-          isUpdate,
-          phase,
-          stableSince,
-          reason,
-          hint,
-          canary,
-          Optional.empty(),
-          Optional.empty());
     }
   }
 
@@ -386,43 +319,5 @@ public record Deployment(
   @Override
   public Deployment withVersion(Version version) {
     return DeploymentBuilder.With.super.withVersion(version);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public Deployment(
-      String id,
-      Version version,
-      String stack,
-      long revision,
-      long plannedOn,
-      Instant startedAt,
-      Optional<Instant> endedAt,
-      DeploymentCause cause,
-      boolean changesServices,
-      RevisionSource source,
-      Optional<Author> author,
-      List<ServiceRollout> services,
-      DeploymentVerdict verdict,
-      String reason,
-      long replacedBy) {
-    this(
-        id,
-        version,
-        stack,
-        revision,
-        plannedOn,
-        startedAt,
-        endedAt,
-        cause,
-        changesServices,
-        source,
-        author,
-        services,
-        verdict,
-        reason,
-        replacedBy,
-        Optional.empty(),
-        Optional.empty());
   }
 }

@@ -44,7 +44,6 @@ public record HistoryEntry(
   public static final ObjectKind<HistoryEntry> KIND =
       new ObjectKind<>("HistoryEntry", "HISTORY_ENTRY", HistoryEntry.class, Access.HIDDEN);
 
-  @Json.Creator
   public HistoryEntry {
     id = Fields.text(id);
     version = Fields.or(version, Version.NONE);
@@ -107,7 +106,6 @@ public record HistoryEntry(
       @Json.Property("Person") Optional<String> person) {
     private static final int PERSON_MAX = 32;
 
-    @Json.Creator
     public Author {
       key = Fields.text(key);
       person = Fields.option(person);
@@ -147,16 +145,6 @@ public record HistoryEntry(
     public static Author of(String user, String login, String node) {
       return new Author(user, login, node, "", Optional.empty());
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public Author(String user, String login, String node, String key) {
-      this(user, login, node, key, Optional.empty());
-    }
-
-    public Author(String user, String login, String node) {
-      this(user, login, node, "");
-    }
   }
 
   /// The author for people; empty unless this is a change or a verdict.
@@ -187,38 +175,5 @@ public record HistoryEntry(
   @Override
   public HistoryEntry withVersion(Version version) {
     return HistoryEntryBuilder.With.super.withVersion(version);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public HistoryEntry(
-      String id,
-      Version version,
-      Instant time,
-      Instant lastTime,
-      long count,
-      EntryType type,
-      String objectKind,
-      String name,
-      String stack,
-      List<String> nodes,
-      String action,
-      List<String> details,
-      Optional<Author> author) {
-    this(
-        id,
-        version,
-        time,
-        lastTime,
-        count,
-        type,
-        objectKind,
-        name,
-        stack,
-        nodes,
-        action,
-        details,
-        author,
-        Optional.empty());
   }
 }

@@ -22,7 +22,6 @@ public record HostRouting(
   public static final HostRouting UNKNOWN =
       new HostRouting(List.of(), List.of(), new TreeMap<>(), List.of());
 
-  @Json.Creator
   public HostRouting {
     subnets = Fields.list(subnets);
     routes = Fields.list(routes);
@@ -32,12 +31,5 @@ public record HostRouting(
 
   public static HostRouting of(Node node) {
     return node.description().dataPath().flatMap(NodeDescription.DataPath::routing).orElse(UNKNOWN);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public HostRouting(
-      List<String> routes, List<String> sources, SortedMap<String, Integer> bridgeMtus) {
-    this(routes, sources, bridgeMtus, List.of());
   }
 }

@@ -31,20 +31,12 @@ public final class ImageSync {
       @Json.Property("Unknown") List<String> unknown,
       @Json.Property("Unnamed") List<String> unnamed,
       @Json.Property("Retained") List<String> retained) {
-    @Json.Creator
     public ImageOrders {
       fetch = Fields.list(fetch);
       remove = Fields.list(remove);
       unknown = Fields.list(unknown);
       unnamed = Fields.list(unnamed);
       retained = Fields.list(retained);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public ImageOrders(
-        List<String> fetch, List<String> remove, List<String> unknown, List<String> unnamed) {
-      this(fetch, remove, unknown, unnamed, List.of());
     }
   }
 }

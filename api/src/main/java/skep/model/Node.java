@@ -54,7 +54,6 @@ public record Node(
   /// Start of every address in the tunnel.
   private static final String IN_TUNNEL = "198.18.";
 
-  @Json.Creator
   public Node {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -269,7 +268,7 @@ public record Node(
 
     /// A status without an announced restart.
     public NodeStatus(NodeState state, String message, String addr) {
-      this(state, message, addr, Optional.empty());
+      this(state, message, addr, Optional.empty(), List.of(), Optional.empty());
     }
 
     /// The status after the leader saw the node in state `now`. The announcement of a restart ends
@@ -294,22 +293,6 @@ public record Node(
       return awaitedUntil
           .filter(until -> now.isBefore(until) && !until.isAfter(now.plus(LONGEST_AWAITED)))
           .isPresent();
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public NodeStatus(
-        NodeState state,
-        String message,
-        String addr,
-        Optional<Instant> awaitedUntil,
-        List<String> copies) {
-      this(state, message, addr, awaitedUntil, copies, Optional.empty());
-    }
-
-    public NodeStatus(
-        NodeState state, String message, String addr, Optional<Instant> awaitedUntil) {
-      this(state, message, addr, awaitedUntil, List.of());
     }
   }
 
@@ -417,42 +400,5 @@ public record Node(
     public String wire() {
       return name().toLowerCase(Locale.ROOT);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public Node(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      NodeSpec spec,
-      NodeDescription description,
-      NodeStatus status,
-      Optional<ManagerStatus> managerStatus,
-      int number) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        description,
-        status,
-        managerStatus,
-        number,
-        Optional.empty());
-  }
-
-  public Node(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      NodeSpec spec,
-      NodeDescription description,
-      NodeStatus status,
-      Optional<ManagerStatus> managerStatus) {
-    this(id, version, createdAt, updatedAt, spec, description, status, managerStatus, 0);
   }
 }

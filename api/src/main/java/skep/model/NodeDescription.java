@@ -53,7 +53,6 @@ public record NodeDescription(
     @Json.Property("SkepHealthCheckSeconds") Optional<Integer> healthCheckSeconds)
     implements NodeDescriptionBuilder.With {
 
-  @Json.Creator
   public NodeDescription {
     hostname = Fields.text(hostname);
     platform = Fields.or(platform, new Platform("", ""));
@@ -119,7 +118,6 @@ public record NodeDescription(
       @Json.Property("PortTunnel") boolean hasPortTunnel,
       @Json.Property("Routing") Optional<HostRouting> routing) {
 
-    @Json.Creator
     public DataPath {
       address = Fields.text(address);
       tunnelKey = Fields.text(tunnelKey);
@@ -139,22 +137,6 @@ public record NodeDescription(
     public DataPath at(String chosen) {
       return new DataPath(
           chosen, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, routing);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public DataPath(
-        String address,
-        int mtu,
-        String tunnelKey,
-        List<AttachedContainer> containers,
-        boolean isTunnelInKernel,
-        boolean hasPortTunnel) {
-      this(address, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, Optional.empty());
-    }
-
-    public DataPath(String address, int mtu, String tunnelKey) {
-      this(address, mtu, tunnelKey, List.of(), false, false);
     }
   }
 
@@ -282,198 +264,5 @@ public record NodeDescription(
     public Resources(long nanoCpus, long memoryBytes) {
       this(nanoCpus, memoryBytes, List.of());
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices,
-      Optional<String> skepVersion,
-      List<ResourceUse> shortages,
-      Optional<EngineOutage> engineOutage) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        skepVersion,
-        shortages,
-        engineOutage,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices,
-      Optional<String> skepVersion,
-      List<ResourceUse> shortages) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        skepVersion,
-        shortages,
-        Optional.empty());
-  }
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices,
-      Optional<String> skepVersion) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        skepVersion,
-        List.of());
-  }
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        Optional.empty());
-  }
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk) {
-    this(
-        hostname, platform, resources, engine, tlsInfo, level, addresses, dataPath, heapBytes,
-        fullDisk, List.of());
-  }
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        Optional.empty());
-  }
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        Optional.empty());
-  }
-
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo) {
-    this(hostname, platform, resources, engine, tlsInfo, 0, List.of(), Optional.empty());
   }
 }

@@ -35,7 +35,6 @@ public record NodeVolumes(
   public static final ObjectKind<NodeVolumes> KIND =
       new ObjectKind<>("NodeVolumes", "NODE_VOLUMES", NodeVolumes.class, Access.HIDDEN);
 
-  @Json.Creator
   public NodeVolumes {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -79,7 +78,6 @@ public record NodeVolumes(
       @Json.Property("ReachesHost") boolean reachesHost,
       @Json.Property("Rounds") List<VolumeRound> rounds,
       @Json.Property("Behind") boolean isBehind) {
-    @Json.Creator
     public VolumeCopy {
       storage = Fields.or(storage, Storage.LOCAL);
       marker = Fields.option(marker);
@@ -89,37 +87,5 @@ public record NodeVolumes(
     public VolumeCopy asBehind() {
       return new VolumeCopy(storage, marker, reachesHost, rounds, true);
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public VolumeCopy(Storage storage, Optional<Marker> marker, boolean reachesHost) {
-      this(storage, marker, reachesHost, List.of(), false);
-    }
-
-    public VolumeCopy(Storage storage, Optional<Marker> marker) {
-      this(storage, marker, false);
-    }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public NodeVolumes(
-      String id,
-      Version version,
-      Instant updatedAt,
-      SortedMap<String, VolumeCopy> copies,
-      boolean isOutdated,
-      Optional<String> engineId,
-      SortedMap<String, Instant> deleted) {
-    this(id, version, updatedAt, copies, isOutdated, engineId, deleted, List.of());
-  }
-
-  public NodeVolumes(
-      String id,
-      Version version,
-      Instant updatedAt,
-      SortedMap<String, VolumeCopy> copies,
-      boolean isOutdated) {
-    this(id, version, updatedAt, copies, isOutdated, Optional.empty(), Fields.map(null));
   }
 }

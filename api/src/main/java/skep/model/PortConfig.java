@@ -30,7 +30,6 @@ public record PortConfig(
   public static final String ANY_IPV4 = "0.0.0.0";
   public static final String ANY_IPV6 = "::";
 
-  @Json.Creator
   public PortConfig {
     hostIps = union(Fields.list(hostIps));
     name = Fields.text(name);
@@ -179,17 +178,5 @@ public record PortConfig(
       clientAddress = Fields.option(clientAddress);
       accelerate = Fields.option(accelerate);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public PortConfig(
-      String name,
-      String protocol,
-      int targetPort,
-      int publishedPort,
-      String publishMode,
-      Optional<IngressOptions> ingress) {
-    this(name, protocol, targetPort, publishedPort, publishMode, ingress, List.of());
   }
 }

@@ -3,7 +3,6 @@ package skep.model;
 import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import skep.model.StoredFile.FileSpec;
 
 /// The secrets, configs and variables of a project, as they are stored in its backup repository.
@@ -21,7 +20,6 @@ public record ProjectSecrets(
     @Json.Property("Authors") SortedMap<String, String> authors,
     @Json.Property("Sources") List<ProjectSource> sources) {
 
-  @Json.Creator
   public ProjectSecrets {
     project = Fields.need(project, "Project");
     secrets = Fields.list(secrets);
@@ -43,24 +41,5 @@ public record ProjectSecrets(
   @Override
   public String toString() {
     return "ProjectSecrets[" + project + "]";
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ProjectSecrets(
-      String project,
-      List<FileSpec> secrets,
-      List<FileSpec> configs,
-      SortedMap<String, String> variables,
-      SortedMap<String, String> keptAs) {
-    this(project, secrets, configs, variables, keptAs, new TreeMap<>(), List.of());
-  }
-
-  public ProjectSecrets(
-      String project,
-      List<FileSpec> secrets,
-      List<FileSpec> configs,
-      SortedMap<String, String> variables) {
-    this(project, secrets, configs, variables, new TreeMap<>());
   }
 }

@@ -31,7 +31,6 @@ public record ProjectVariables(
   private static final Pattern NAME =
       Pattern.compile("(?:[^=\\p{Cntrl}]{1,255}:)?[\\p{L}\\p{N}_.\\-\\[\\]]{1,255}");
 
-  @Json.Creator
   public ProjectVariables {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -100,12 +99,5 @@ public record ProjectVariables(
   @Override
   public String toString() {
     return "ProjectVariables[" + id + "]";
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ProjectVariables(
-      String id, Version version, Instant updatedAt, SortedMap<String, String> values) {
-    this(id, version, updatedAt, values, new TreeMap<>());
   }
 }

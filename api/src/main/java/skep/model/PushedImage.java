@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.model.NodeDescription.Platform;
 import skep.text.ImageName;
@@ -58,7 +57,6 @@ public record PushedImage(
   /// Among [#owners]. No user can have this name.
   public static final String ADMINISTRATORS = "@admin";
 
-  @Json.Creator
   public PushedImage {
     owners = Fields.list(owners).stream().distinct().sorted().toList();
     id = Fields.need(id, "ID");
@@ -215,41 +213,5 @@ public record PushedImage(
     public ImageVariant withNodes(List<String> others) {
       return new ImageVariant(platform, config, layers, size, others);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public PushedImage(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String name,
-      List<String> tags,
-      List<ImageVariant> variants,
-      List<String> builtTags,
-      Optional<Instant> heldUntil,
-      List<String> owners) {
-    this(
-        id,
-        version,
-        updatedAt,
-        name,
-        tags,
-        variants,
-        builtTags,
-        heldUntil,
-        owners,
-        List.of(),
-        new TreeMap<>());
-  }
-
-  public PushedImage(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String name,
-      List<String> tags,
-      List<ImageVariant> variants) {
-    this(id, version, updatedAt, name, tags, variants, List.of(), Optional.empty(), List.of());
   }
 }

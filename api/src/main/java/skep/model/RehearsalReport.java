@@ -27,7 +27,6 @@ public record RehearsalReport(
     @Json.Property("Named") Optional<FailureVerdict> named,
     @Json.Property("SharedHosts") List<SharedHost> sharedHosts) {
 
-  @Json.Creator
   public RehearsalReport {
     downNodes = Fields.list(downNodes);
     shortAlready = Fields.list(shortAlready);
@@ -71,7 +70,6 @@ public record RehearsalReport(
       @Json.Property("Moves") List<MovedTask> moves,
       @Json.Property("Clusters") List<ShortService> clusters) {
 
-    @Json.Creator
     public FailureVerdict {
       nodes = Fields.list(nodes);
       label = Fields.text(label);
@@ -82,35 +80,6 @@ public record RehearsalReport(
       images = Fields.list(images);
       moves = Fields.list(moves);
       clusters = Fields.list(clusters);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public FailureVerdict(
-        List<String> nodes,
-        String label,
-        boolean isDrain,
-        int managersLeft,
-        boolean quorumHolds,
-        List<ShortService> services,
-        List<LostVolume> volumes,
-        List<LostData> perNodeVolumes,
-        List<LostData> bindMounts,
-        List<LostImage> images,
-        List<MovedTask> moves) {
-      this(
-          nodes,
-          label,
-          isDrain,
-          managersLeft,
-          quorumHolds,
-          services,
-          volumes,
-          perNodeVolumes,
-          bindMounts,
-          images,
-          moves,
-          List.of());
     }
   }
 
@@ -190,29 +159,4 @@ public record RehearsalReport(
       @Json.Property("Service") String service,
       @Json.Property("Slot") int slot,
       @Json.Property("Node") String node) {}
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public RehearsalReport(
-      long revision,
-      int managers,
-      int reachableManagers,
-      List<String> downNodes,
-      List<ShortService> shortAlready,
-      List<FailureVerdict> hosts,
-      List<FailureVerdict> pairs,
-      List<FailureVerdict> labels,
-      Optional<FailureVerdict> named) {
-    this(
-        revision,
-        managers,
-        reachableManagers,
-        downNodes,
-        shortAlready,
-        hosts,
-        pairs,
-        labels,
-        named,
-        List.of());
-  }
 }

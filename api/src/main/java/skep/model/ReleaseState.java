@@ -17,14 +17,7 @@ public record ReleaseState(
     @Json.Property("RollbackTarget") boolean isRollbackTarget,
     @Json.Property("Serving") List<String> serving,
     @Json.Property("Bad") boolean isBad) {
-  @Json.Creator
   public ReleaseState {
     serving = Fields.list(serving);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ReleaseState(boolean hasSucceeded, boolean isRollbackTarget, List<String> serving) {
-    this(hasSucceeded, isRollbackTarget, serving, false);
   }
 }

@@ -33,7 +33,6 @@ public record RetiredCopy(
   public static final ObjectKind<RetiredCopy> KIND =
       new ObjectKind<>("RetiredCopy", "RETIRED_COPY", RetiredCopy.class, Access.HIDDEN);
 
-  @Json.Creator
   public RetiredCopy {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -81,39 +80,5 @@ public record RetiredCopy(
   public RetiredCopy withVersion(Version version) {
     return new RetiredCopy(
         id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, divergedAt, asOf);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public RetiredCopy(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String nodeId,
-      String nodeName,
-      List<String> volumes,
-      boolean isObsolete,
-      Optional<Instant> divergedAt) {
-    this(
-        id,
-        version,
-        updatedAt,
-        nodeId,
-        nodeName,
-        volumes,
-        isObsolete,
-        divergedAt,
-        Optional.empty());
-  }
-
-  public RetiredCopy(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String nodeId,
-      String nodeName,
-      List<String> volumes,
-      boolean isObsolete) {
-    this(id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, Optional.empty());
   }
 }

@@ -20,7 +20,6 @@ public record RevisionSource(
   public static final RevisionSource NONE =
       new RevisionSource("", false, "", false, Optional.empty());
 
-  @Json.Creator
   public RevisionSource {
     commit = Fields.text(commit);
     author = Fields.text(author);
@@ -40,11 +39,5 @@ public record RevisionSource(
     return commit.isEmpty()
         ? ""
         : commit.substring(0, Math.min(7, commit.length())) + (isUncommitted ? "-dirty" : "");
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public RevisionSource(String commit, boolean isUncommitted, String author, boolean isRollback) {
-    this(commit, isUncommitted, author, isRollback, Optional.empty());
   }
 }

@@ -155,27 +155,6 @@ public record RouteGuards(
       }
       return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public ForwardAuth(
-        String address,
-        List<String> responseHeaders,
-        String responsePattern,
-        List<String> requestHeaders,
-        boolean keepsLocation,
-        List<String> strip,
-        SortedMap<String, String> setHeaders) {
-      this(
-          address,
-          responseHeaders,
-          responsePattern,
-          requestHeaders,
-          keepsLocation,
-          strip,
-          setHeaders,
-          List.of());
-    }
   }
 
   /// The parts of an auth server's URL. {@link URI} finds no host in `http://stack_auth`.

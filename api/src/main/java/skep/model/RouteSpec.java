@@ -62,7 +62,6 @@ public record RouteSpec(
   /// {@link #tls}: a certificate of the swarm's own CA for web servers.
   public static final String LOCAL = "local";
 
-  @Json.Creator
   public RouteSpec {
     match = Fields.need(match, "Match");
     tls = Fields.text(tls);
@@ -214,81 +213,5 @@ public record RouteSpec(
     public String toString() {
       return path.equals("/") ? host : host + path;
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public RouteSpec(
-      Match match,
-      int priority,
-      int targetPort,
-      boolean isTaskHttp2,
-      String tls,
-      boolean isPlainToo,
-      String redirect,
-      List<String> strip,
-      List<String> users,
-      String cookie,
-      List<String> cookieAttributes,
-      long bodyMax,
-      SortedMap<String, String> requestHeaders,
-      SortedMap<String, String> responseHeaders,
-      String closed,
-      RouteGuards guards) {
-    this(
-        match,
-        priority,
-        targetPort,
-        isTaskHttp2,
-        tls,
-        isPlainToo,
-        redirect,
-        strip,
-        users,
-        cookie,
-        cookieAttributes,
-        bodyMax,
-        requestHeaders,
-        responseHeaders,
-        closed,
-        guards,
-        "",
-        false,
-        false);
-  }
-
-  public RouteSpec(
-      Match match,
-      int priority,
-      int targetPort,
-      boolean isTaskHttp2,
-      String tls,
-      boolean isPlainToo,
-      String redirect,
-      List<String> strip,
-      List<String> users,
-      String cookie,
-      List<String> cookieAttributes,
-      long bodyMax,
-      SortedMap<String, String> requestHeaders,
-      SortedMap<String, String> responseHeaders,
-      String closed) {
-    this(
-        match,
-        priority,
-        targetPort,
-        isTaskHttp2,
-        tls,
-        isPlainToo,
-        redirect,
-        strip,
-        users,
-        cookie,
-        cookieAttributes,
-        bodyMax,
-        requestHeaders,
-        responseHeaders,
-        closed,
-        RouteGuards.NONE);
   }
 }

@@ -33,7 +33,6 @@ public record ScheduleStatus(
     @Json.Property("ExceededLimit") Optional<Duration> exceededLimit)
     implements ScheduleStatusBuilder.With {
 
-  @Json.Creator
   public ScheduleStatus {
     schedule = Fields.need(schedule, "Schedule");
     plannedAt = Fields.or(plannedAt, Instant.EPOCH);
@@ -63,28 +62,5 @@ public record ScheduleStatus(
 
   public boolean isRunning() {
     return state == RunState.RUNNING;
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ScheduleStatus(
-      JobSchedule schedule,
-      Instant plannedAt,
-      Optional<Instant> nextRun,
-      Version run,
-      Optional<Instant> lastRun,
-      RunState state,
-      Optional<Instant> lastSkipped,
-      boolean isRequested) {
-    this(
-        schedule,
-        plannedAt,
-        nextRun,
-        run,
-        lastRun,
-        state,
-        lastSkipped,
-        isRequested,
-        Optional.empty());
   }
 }

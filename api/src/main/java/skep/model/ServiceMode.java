@@ -18,7 +18,6 @@ public record ServiceMode(
   /// A label of a service that `skep stop` has scaled to zero, with its earlier number of replicas.
   public static final String STOPPED_LABEL = "skep.stopped.replicas";
 
-  @Json.Creator
   public ServiceMode {
     global = Fields.option(global);
     replicatedJob = Fields.option(replicatedJob);
@@ -113,11 +112,5 @@ public record ServiceMode(
     public long total() {
       return totalCompletions.orElse(1L);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ServiceMode(Optional<ReplicatedMode> replicated, Optional<GlobalMode> global) {
-    this(replicated, global, Optional.empty(), Optional.empty());
   }
 }

@@ -39,7 +39,6 @@ public record ServiceRevision(
   public static final ObjectKind<ServiceRevision> KIND =
       new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);
 
-  @Json.Creator
   public ServiceRevision {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -119,67 +118,5 @@ public record ServiceRevision(
   @Override
   public ServiceRevision withVersion(Version version) {
     return ServiceRevisionBuilder.With.super.withVersion(version);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ServiceRevision(
-      String id,
-      Version version,
-      Instant createdAt,
-      String serviceId,
-      long number,
-      long stackNumber,
-      ServiceSpec spec,
-      int bytes,
-      Optional<RevisionSource> source,
-      Optional<Boolean> untrusted) {
-    this(
-        id,
-        version,
-        createdAt,
-        serviceId,
-        number,
-        stackNumber,
-        spec,
-        bytes,
-        source,
-        untrusted,
-        Optional.empty());
-  }
-
-  public ServiceRevision(
-      String id,
-      Version version,
-      Instant createdAt,
-      String serviceId,
-      long number,
-      long stackNumber,
-      ServiceSpec spec,
-      int bytes,
-      Optional<RevisionSource> source) {
-    this(
-        id,
-        version,
-        createdAt,
-        serviceId,
-        number,
-        stackNumber,
-        spec,
-        bytes,
-        source,
-        Optional.empty());
-  }
-
-  public ServiceRevision(
-      String id,
-      Version version,
-      Instant createdAt,
-      String serviceId,
-      long number,
-      long stackNumber,
-      ServiceSpec spec,
-      int bytes) {
-    this(id, version, createdAt, serviceId, number, stackNumber, spec, bytes, Optional.empty());
   }
 }

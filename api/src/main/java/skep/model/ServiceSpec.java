@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// The user's settings of a service.
 ///
@@ -32,7 +31,6 @@ public record ServiceSpec(
     @Json.Property("SkepSetByCommand") List<String> setByCommand)
     implements ServiceSpecBuilder.With {
 
-  @Json.Creator
   public ServiceSpec {
     name = Fields.text(name);
     labels = Fields.map(labels);
@@ -123,50 +121,5 @@ public record ServiceSpec(
     public Duration monitorOrDefault() {
       return monitor.filter(given -> !given.isZero()).orElse(DEFAULT_MONITOR);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ServiceSpec(
-      String name,
-      SortedMap<String, String> labels,
-      TaskSpec taskTemplate,
-      ServiceMode mode,
-      Optional<UpdateConfig> updateConfig,
-      Optional<UpdateConfig> rollbackConfig,
-      EndpointSpec endpointSpec,
-      SortedMap<String, DependencyCondition> dependsOn,
-      List<String> form) {
-    this(
-        name,
-        labels,
-        taskTemplate,
-        mode,
-        updateConfig,
-        rollbackConfig,
-        endpointSpec,
-        dependsOn,
-        form,
-        List.of());
-  }
-
-  public ServiceSpec(
-      String name,
-      SortedMap<String, String> labels,
-      TaskSpec taskTemplate,
-      ServiceMode mode,
-      Optional<UpdateConfig> updateConfig,
-      Optional<UpdateConfig> rollbackConfig,
-      EndpointSpec endpointSpec) {
-    this(
-        name,
-        labels,
-        taskTemplate,
-        mode,
-        updateConfig,
-        rollbackConfig,
-        endpointSpec,
-        new TreeMap<>(),
-        List.of());
   }
 }

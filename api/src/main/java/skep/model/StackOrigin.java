@@ -30,7 +30,6 @@ public record StackOrigin(
   public static final ObjectKind<StackOrigin> KIND =
       new ObjectKind<>("StackOrigin", "STACK_ORIGIN", StackOrigin.class, Access.HIDDEN);
 
-  @Json.Creator
   public StackOrigin {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -153,17 +152,5 @@ public record StackOrigin(
 
   public StackOrigin withHostData(Optional<WrittenPaths> data) {
     return new StackOrigin(id, version, updatedAt, location, selection, source, inPlace, data);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public StackOrigin(
-      String id,
-      Version version,
-      Instant updatedAt,
-      OriginLocation location,
-      FileSelection selection,
-      Optional<RevisionSource> source) {
-    this(id, version, updatedAt, location, selection, source, Optional.empty(), Optional.empty());
   }
 }

@@ -26,7 +26,6 @@ public record SuspectRelease(
     @Json.Property("Services") List<String> services,
     @Json.Property("Unproven") List<String> unproven,
     @Json.Property("BrokenUrls") List<String> brokenUrls) {
-  @Json.Creator
   public SuspectRelease {
     judgedAt = Fields.option(judgedAt);
     services = Fields.list(services);
@@ -42,18 +41,5 @@ public record SuspectRelease(
   /// The same for a published TCP port.
   public boolean hasBrokenPort(int published) {
     return brokenUrls.contains("port " + published);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public SuspectRelease(
-      String stack,
-      String name,
-      Instant goodFrom,
-      Instant since,
-      Optional<Instant> judgedAt,
-      List<String> services,
-      List<String> unproven) {
-    this(stack, name, goodFrom, since, judgedAt, services, unproven, List.of());
   }
 }

@@ -79,7 +79,6 @@ public record Task(
   /// The longest [#stopTimeout].
   public static final Duration STOP_TIMEOUT_MAX = Duration.ofDays(1);
 
-  @Json.Creator
   public Task {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -362,7 +361,6 @@ public record Task(
       @Json.Property("SkepCause") Optional<TaskCause> storedCause)
       implements TaskStatusBuilder.With {
 
-    @Json.Creator
     public TaskStatus {
       timestamp = Fields.or(timestamp, Instant.EPOCH);
       state = Fields.or(state, TaskState.NEW);
@@ -452,18 +450,6 @@ public record Task(
     public static TaskStatus of(Instant timestamp, TaskState state, String message) {
       return TaskStatusBuilder.builder().timestamp(timestamp).state(state).message(message).build();
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public TaskStatus(
-        Instant timestamp,
-        TaskState state,
-        String message,
-        String err,
-        Optional<ContainerStatus> containerStatus,
-        Optional<PortStatus> portStatus) {
-      this(timestamp, state, message, err, containerStatus, portStatus, Optional.empty());
-    }
   }
 
   /// The container of a task.
@@ -498,7 +484,6 @@ public record Task(
       @Json.Property("SkepRestarts") Optional<LocalRestarts> restarts)
       implements ContainerStatusBuilder.With {
 
-    @Json.Creator
     public ContainerStatus {
       containerId = Fields.text(containerId);
       image = Fields.option(image);
@@ -522,92 +507,6 @@ public record Task(
           .pid(pid)
           .exitCode(exitCode)
           .build();
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public ContainerStatus(
-        String containerId,
-        int pid,
-        int exitCode,
-        Optional<TaskImage> image,
-        Optional<TaskProbe> probe,
-        Optional<OomKills> oomKills,
-        Optional<String> unhealthy,
-        Optional<String> name,
-        Optional<String> takenName,
-        Optional<ManualState> manual) {
-      this(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          unhealthy,
-          name,
-          takenName,
-          manual,
-          Optional.empty());
-    }
-
-    public ContainerStatus(
-        String containerId,
-        int pid,
-        int exitCode,
-        Optional<TaskImage> image,
-        Optional<TaskProbe> probe,
-        Optional<OomKills> oomKills,
-        Optional<String> unhealthy,
-        Optional<String> name,
-        Optional<String> takenName) {
-      this(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          unhealthy,
-          name,
-          takenName,
-          Optional.empty());
-    }
-
-    public ContainerStatus(
-        String containerId,
-        int pid,
-        int exitCode,
-        Optional<TaskImage> image,
-        Optional<TaskProbe> probe,
-        Optional<OomKills> oomKills) {
-      this(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
-
-    public ContainerStatus(
-        String containerId,
-        int pid,
-        int exitCode,
-        Optional<TaskImage> image,
-        Optional<TaskProbe> probe) {
-      this(containerId, pid, exitCode, image, probe, Optional.empty());
-    }
-
-    public ContainerStatus(String containerId, int pid, int exitCode, Optional<TaskImage> image) {
-      this(containerId, pid, exitCode, image, Optional.empty());
-    }
-
-    public ContainerStatus(String containerId, int pid, int exitCode) {
-      this(containerId, pid, exitCode, Optional.empty());
     }
   }
 
@@ -667,183 +566,5 @@ public record Task(
     public boolean isTerminal() {
       return compareTo(RUNNING) > 0;
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt,
-      List<NetworkAttachment> networks,
-      Optional<JobIteration> jobIteration,
-      SortedMap<String, String> serviceLabels,
-      List<GenericResource> genericResources,
-      Optional<String> networkOf,
-      Optional<Duration> stopTimeout,
-      Optional<ContainerOrder> order) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        networks,
-        jobIteration,
-        serviceLabels,
-        genericResources,
-        networkOf,
-        stopTimeout,
-        order,
-        Optional.empty());
-  }
-
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt,
-      List<NetworkAttachment> networks,
-      Optional<JobIteration> jobIteration,
-      SortedMap<String, String> serviceLabels,
-      List<GenericResource> genericResources,
-      Optional<String> networkOf) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        networks,
-        jobIteration,
-        serviceLabels,
-        genericResources,
-        networkOf,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt,
-      List<NetworkAttachment> networks,
-      Optional<JobIteration> jobIteration,
-      SortedMap<String, String> serviceLabels,
-      List<GenericResource> genericResources) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        networks,
-        jobIteration,
-        serviceLabels,
-        genericResources,
-        Optional.empty());
-  }
-
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        List.of(),
-        Optional.empty(),
-        Fields.map(null),
-        List.of());
   }
 }

@@ -129,7 +129,6 @@ public record TaskSpec(
     /// Networks that each node has by itself.
     public static final List<String> PREDEFINED = List.of("host", "bridge", "none");
 
-    @Json.Creator
     public NetworkTarget {
       ipv4Address = Fields.option(ipv4Address).map(IpRange::canonical);
       ipv6Address = Fields.option(ipv6Address).map(IpRange::canonical);
@@ -157,13 +156,6 @@ public record TaskSpec(
 
     public NetworkTarget withTarget(String other) {
       return new NetworkTarget(other, aliases, driverOpts, ipv4Address, ipv6Address, local);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public NetworkTarget(
-        String target, List<String> aliases, SortedMap<String, String> driverOpts) {
-      this(target, aliases, driverOpts, Optional.empty(), Optional.empty(), Optional.empty());
     }
   }
 

@@ -35,7 +35,6 @@ public record Trial(
   public static final ObjectKind<Trial> KIND =
       new ObjectKind<>("Trial", "TRIAL", Trial.class, Access.HIDDEN);
 
-  @Json.Creator
   public Trial {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -83,18 +82,5 @@ public record Trial(
   @Override
   public Trial withVersion(Version version) {
     return TrialBuilder.With.super.withVersion(version);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public Trial(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String stack,
-      Version specVersion,
-      boolean previousServes,
-      Optional<Comparison> comparison) {
-    this(id, version, updatedAt, stack, specVersion, previousServes, comparison, List.of());
   }
 }

@@ -28,7 +28,6 @@ public record UrlCheck(
     @Json.Property("Baselines") List<UrlBaseline> baselines)
     implements UrlCheckBuilder.With {
 
-  @Json.Creator
   public UrlCheck {
     services = Fields.list(services);
     timeout = Fields.or(timeout, Duration.ZERO);
@@ -64,7 +63,6 @@ public record UrlCheck(
       @Json.Property("Failure") Optional<String> failure,
       @Json.Property("Response") Optional<UrlResponse> response)
       implements UrlBaselineBuilder.With {
-    @Json.Creator
     public UrlBaseline {
       url = Fields.text(url);
       failure = Fields.option(failure);
@@ -82,39 +80,6 @@ public record UrlCheck(
     /// Whether the leader has seen the URL down, before the release or since.
     public boolean hasOutage() {
       return wasDown || failure.isPresent();
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public UrlBaseline(
-        String url,
-        long requests,
-        long failed,
-        boolean failsProbes,
-        boolean failsVisitors,
-        boolean hasWorked,
-        boolean wasDown,
-        Optional<String> failure) {
-      this(
-          url,
-          requests,
-          failed,
-          failsProbes,
-          failsVisitors,
-          hasWorked,
-          wasDown,
-          failure,
-          Optional.empty());
-    }
-
-    public UrlBaseline(
-        String url,
-        long requests,
-        long failed,
-        boolean failsProbes,
-        boolean failsVisitors,
-        boolean hasWorked) {
-      this(url, requests, failed, failsProbes, failsVisitors, hasWorked, false, Optional.empty());
     }
   }
 
@@ -152,17 +117,5 @@ public record UrlCheck(
   /// Whether all services run, and only this check is open.
   public boolean isRunning() {
     return outcome == UrlOutcome.OPEN && deadline.isPresent();
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public UrlCheck(
-      List<String> services,
-      Duration timeout,
-      Optional<Instant> deadline,
-      UrlOutcome outcome,
-      String reason,
-      String hint) {
-    this(services, timeout, deadline, outcome, reason, hint, List.of());
   }
 }

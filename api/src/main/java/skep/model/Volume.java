@@ -243,7 +243,6 @@ public record Volume(
       @Json.Property("Release") Optional<DataRelease> release,
       @Json.Property("Replacement") Optional<DataReplacement> replacement)
       implements HomeBuilder.With {
-    @Json.Creator
     public Home {
       release = Fields.option(release);
       replacement = Fields.option(replacement);
@@ -273,30 +272,6 @@ public record Volume(
 
     public Home plusServices(List<String> names) {
       return withServices(Stream.concat(services.stream(), names.stream()).distinct().toList());
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public Home(
-        String nodeId,
-        String nodeName,
-        Marker marker,
-        HomeState state,
-        List<String> services,
-        boolean isFixed,
-        boolean isInDoubt,
-        Instant since) {
-      this(
-          nodeId,
-          nodeName,
-          marker,
-          state,
-          services,
-          isFixed,
-          isInDoubt,
-          since,
-          Optional.empty(),
-          Optional.empty());
     }
   }
 
@@ -348,18 +323,11 @@ public record Volume(
       @Json.Property("NodeName") String nodeName,
       @Json.Property("Since") Instant since,
       @Json.Property("DivergedAt") Optional<Instant> divergedAt) {
-    @Json.Creator
     public SetAside {
       divergedAt = Fields.option(divergedAt);
       nodeId = Fields.need(nodeId, "NodeID");
       nodeName = Fields.text(nodeName);
       since = Fields.or(since, Instant.EPOCH);
-    }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public SetAside(String nodeId, String nodeName, Instant since) {
-      this(nodeId, nodeName, since, Optional.empty());
     }
   }
 }

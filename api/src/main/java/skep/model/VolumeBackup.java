@@ -52,7 +52,6 @@ public record VolumeBackup(
   /// Begins the id of the record for a single file of a project that runs in place.
   public static final String FILE_PREFIX = "in-place-file--";
 
-  @Json.Creator
   public VolumeBackup {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -156,7 +155,6 @@ public record VolumeBackup(
       @Json.Property("Verify") Optional<VerifyJob> verify,
       @Json.Property("Restic") Optional<List<String>> restic)
       implements BackupRunBuilder.With {
-    @Json.Creator
     public BackupRun {
       id = Fields.need(id, "ID");
       plan = Fields.need(plan, "Plan");
@@ -197,60 +195,5 @@ public record VolumeBackup(
           .error(Limits.shortened(error, Limits.TASK_TEXT_MAX))
           .build();
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public BackupRun(
-        String id,
-        BackupPlan plan,
-        boolean isPlanned,
-        BackupSource source,
-        Instant startedAt,
-        String step,
-        Optional<VerifyJob> verify) {
-      this(id, plan, isPlanned, source, startedAt, step, verify, Optional.empty());
-    }
-
-    public BackupRun(
-        String id,
-        BackupPlan plan,
-        boolean isPlanned,
-        BackupSource source,
-        Instant startedAt,
-        String step) {
-      this(id, plan, isPlanned, source, startedAt, step, Optional.empty());
-    }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public VolumeBackup(
-      String id,
-      Version version,
-      Instant updatedAt,
-      Optional<BackupPlan> plan,
-      boolean isFromLabels,
-      Optional<Instant> nextRun,
-      Optional<BackupRun> run,
-      Optional<BackupResult> lastResult,
-      Optional<BackupResult> lastBackup,
-      Optional<BackupResult> lastPlanned,
-      String failure,
-      int failures) {
-    this(
-        id,
-        version,
-        updatedAt,
-        plan,
-        isFromLabels,
-        nextRun,
-        run,
-        lastResult,
-        lastBackup,
-        lastPlanned,
-        failure,
-        failures,
-        Optional.empty(),
-        Optional.empty());
   }
 }

@@ -16,17 +16,10 @@ public record VolumeClaim(
     @Json.Property("State") HomeState state,
     @Json.Property("Rounds") List<VolumeRound> rounds,
     @Json.Property("WaitsIfBehind") boolean waitsIfBehind) {
-  @Json.Creator
   public VolumeClaim {
     name = Fields.need(name, "Name");
     marker = Fields.need(marker, "Marker");
     state = Fields.need(state, "State");
     rounds = Fields.list(rounds);
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public VolumeClaim(String name, Marker marker, HomeState state) {
-    this(name, marker, state, List.of(), false);
   }
 }

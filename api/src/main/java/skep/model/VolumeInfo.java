@@ -42,7 +42,6 @@ public record VolumeInfo(
     @Json.Property("Cluster") Optional<String> cluster,
     @Json.Property("NewerCopy") Optional<NewerCopy> newerCopy)
     implements VolumeInfoBuilder.With {
-  @Json.Creator
   public VolumeInfo {
     cluster = Fields.option(cluster);
     pausedAt = Fields.option(pausedAt);
@@ -176,7 +175,6 @@ public record VolumeInfo(
     /// See [Node#isCutOff].
     public static final String CUT_OFF = "cut off";
 
-    @Json.Creator
     public CopyInfo {
       generation = Fields.option(generation);
       tasks = Fields.list(tasks);
@@ -193,61 +191,6 @@ public record VolumeInfo(
           .changedAt(size.flatMap(CopySize::changedAt))
           .build();
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public CopyInfo(
-        String nodeId,
-        String node,
-        String nodeState,
-        CopyRole role,
-        boolean exists,
-        boolean isPrunable,
-        Optional<Long> generation,
-        List<String> tasks,
-        Optional<Long> sizeBytes,
-        Optional<Instant> changedAt,
-        Optional<Instant> divergedAt) {
-      this(
-          nodeId,
-          node,
-          nodeState,
-          role,
-          exists,
-          isPrunable,
-          generation,
-          tasks,
-          sizeBytes,
-          changedAt,
-          divergedAt,
-          Optional.empty(),
-          false);
-    }
-
-    public CopyInfo(
-        String nodeId,
-        String node,
-        String nodeState,
-        CopyRole role,
-        boolean exists,
-        boolean isPrunable,
-        Optional<Long> generation,
-        List<String> tasks,
-        Optional<Long> sizeBytes,
-        Optional<Instant> changedAt) {
-      this(
-          nodeId,
-          node,
-          nodeState,
-          role,
-          exists,
-          isPrunable,
-          generation,
-          tasks,
-          sizeBytes,
-          changedAt,
-          Optional.empty());
-    }
   }
 
   /// A node's measurement of a volume: an item of `GET /skep/volume-sizes`.
@@ -263,132 +206,5 @@ public record VolumeInfo(
       sizeBytes = Fields.option(sizeBytes);
       changedAt = Fields.option(changedAt);
     }
-  }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies,
-      Optional<StandbyInfo> standby,
-      Optional<VolumeMove> move,
-      List<RetiredCopy> replaced,
-      Optional<BackupInfo> backup,
-      Optional<Instant> pausedAt,
-      Optional<String> cluster) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        standby,
-        move,
-        replaced,
-        backup,
-        pausedAt,
-        cluster,
-        Optional.empty());
-  }
-
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies,
-      Optional<StandbyInfo> standby,
-      Optional<VolumeMove> move,
-      List<RetiredCopy> replaced,
-      Optional<BackupInfo> backup,
-      Optional<Instant> pausedAt) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        standby,
-        move,
-        replaced,
-        backup,
-        pausedAt,
-        Optional.empty());
-  }
-
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies,
-      Optional<StandbyInfo> standby,
-      Optional<VolumeMove> move,
-      List<RetiredCopy> replaced,
-      Optional<BackupInfo> backup) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        standby,
-        move,
-        replaced,
-        backup,
-        Optional.empty());
-  }
-
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty());
   }
 }

@@ -257,14 +257,4 @@ public record PortSpec(
     }
     return text;
   }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public PortSpec(int target, int published, String protocol, String mode, Value options) {
-    this(target, published, protocol, mode, options, List.of());
-  }
-
-  public PortSpec(int target, int published, String protocol, String mode) {
-    this(target, published, protocol, mode, Value.noFields());
-  }
 }

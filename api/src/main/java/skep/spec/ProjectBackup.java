@@ -168,10 +168,4 @@ public record ProjectBackup(
   public static String secretsName(String project) {
     return "secrets@" + project;
   }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ProjectBackup(BackupOptions options, List<String> excluded) {
-    this(options, excluded, List.of(), "");
-  }
 }

@@ -71,18 +71,6 @@ public record GroupView(
     private boolean hadContactWithin(Duration limit) {
       return isLinked && sinceRaft.filter(age -> age.compareTo(limit) < 0).isPresent();
     }
-
-    // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-    public Member(
-        String id,
-        boolean voter,
-        boolean isLinked,
-        Optional<Duration> sinceRaft,
-        Optional<Duration> sinceHeard,
-        Optional<Long> matchIndex) {
-      this(id, voter, isLinked, sinceRaft, sinceHeard, matchIndex, false);
-    }
   }
 
   public GroupView withSinceWrite(Optional<Duration> age) {

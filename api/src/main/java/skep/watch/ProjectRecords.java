@@ -19,14 +19,4 @@ public record ProjectRecords(
     List<RevisionInfo> revisions,
     Optional<StatsHistory> numbers,
     SortedMap<StatusTopic, String> unread,
-    List<StatusEntry> gaps) {
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public ProjectRecords(
-      List<RevisionInfo> revisions,
-      Optional<StatsHistory> numbers,
-      SortedMap<StatusTopic, String> unread) {
-    this(revisions, numbers, unread, List.of());
-  }
-}
+    List<StatusEntry> gaps) {}

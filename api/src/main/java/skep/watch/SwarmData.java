@@ -30,10 +30,4 @@ public record SwarmData(
   public List<VolumeInfo> volumesOf(String service) {
     return volumes.stream().filter(volume -> volume.services().contains(service)).toList();
   }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public SwarmData(List<VolumeInfo> volumes, List<DataWarning> warnings) {
-    this(volumes, warnings, List.of());
-  }
 }

@@ -71,25 +71,4 @@ public record SwarmReports(
             cause,
             "skep swarm status"));
   }
-
-  // Constructors of earlier releases, kept for other programs. Main code does not call them.
-
-  public SwarmReports(
-      List<Manager> managers,
-      List<IngressPort> ports,
-      List<RouteInfo> routes,
-      List<NetworkProblem> networks,
-      SwarmData data,
-      List<ReportedProblem> reported) {
-    this(managers, ports, routes, networks, data, reported, Optional.empty());
-  }
-
-  public SwarmReports(
-      List<Manager> managers,
-      List<IngressPort> ports,
-      List<RouteInfo> routes,
-      List<NetworkProblem> networks,
-      SwarmData data) {
-    this(managers, ports, routes, networks, data, List.of());
-  }
 }

@@ -19,7 +19,7 @@ class NodeDisksTest {
   })
   void a_nearly_full_disk_needs_more_room_to_recover(
       long sizeGib, long freeGib, boolean was, boolean is) {
-    assertThat(new NodeDisks.DiskSpace("/", sizeGib << 30, freeGib << 30).isNearlyFull(was))
+    assertThat(new NodeDisks.DiskSpace("/", sizeGib << 30, freeGib << 30, 0, 0).isNearlyFull(was))
         .isEqualTo(is);
   }
 }

@@ -54,7 +54,7 @@ class ComposeAppTest {
   private ComposeApp up(String text, String... services) throws ComposeException {
     file("compose.yaml", text);
     return ComposeApp.read(
-        new ProjectOptions(source("/home/My Shop"), "", "", List.of(), List.of(services)));
+        ProjectOptions.of(source("/home/My Shop")).withServices(List.of(services)));
   }
 
   private StackSpecs deploy(String text) throws ComposeException {
@@ -216,7 +216,7 @@ class ComposeAppTest {
     assertThat(order(specs, "seed").getLast()).isEqualTo("retry");
 
     for (var name : List.of("web", "cache", "init")) {
-      var options = new ProjectOptions(source("/home/My Shop"), "", "", List.of(), List.of(name));
+      var options = ProjectOptions.of(source("/home/My Shop")).withServices(List.of(name));
       assertThat(ComposeApp.read(options, false).specs().services())
           .as("the same spec alone")
           .containsOnlyKeys("myshop_" + name)
@@ -266,14 +266,12 @@ class ComposeAppTest {
     var source = source("/home/My Shop");
 
     assertThat(ComposeApp.name(ProjectOptions.of(source))).isEqualTo("written");
-    var prod = ComposeApp.read(new ProjectOptions(source, "", "", List.of("prod.env"), List.of()));
+    var prod = ComposeApp.read(ProjectOptions.of(source).withEnvFiles(List.of("prod.env")));
     assertThat(prod.specs().toValue().at("services.prod_a." + CONTAINER + "Image").text())
         .isEqualTo("x:none");
-    assertThatThrownBy(
-            () -> ComposeApp.read(new ProjectOptions(source, "A.b", "", List.of(), List.of())))
+    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source).withName("A.b")))
         .hasMessageContaining("invalid project name \"A.b\"");
-    assertThatThrownBy(
-            () -> ComposeApp.read(new ProjectOptions(source, "", "", List.of("no"), List.of())))
+    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source).withEnvFiles(List.of("no"))))
         .hasMessageContaining("no: there is no such file");
   }
 

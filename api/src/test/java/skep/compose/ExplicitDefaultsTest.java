@@ -76,7 +76,7 @@ final class ExplicitDefaultsTest {
             path -> Optional.of(file.getBytes(UTF_8)).filter(_ -> path.equals("/p/compose.yaml")));
     ComposeApp app;
     try {
-      app = ComposeApp.read(new ProjectOptions(source, "", "", List.of(), List.of()));
+      app = ComposeApp.read(ProjectOptions.of(source));
     } catch (ComposeException e) {
       return "fault: " + e.getMessage();
     }

@@ -2,6 +2,7 @@ package skep.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,12 +24,13 @@ class AuthorTest {
   })
   void a_claimed_name_stands_beside_the_verified_one(
       String user, String login, String key, String claim, String text) {
-    assertThat(new Author(user, login, "n1", key).claiming(claim).text()).isEqualTo(text);
+    assertThat(new Author(user, login, "n1", key, Optional.empty()).claiming(claim).text())
+        .isEqualTo(text);
   }
 
   @Test
   void a_long_name_is_cut_and_no_name_is_not_stored() {
-    var root = new Author("root", "", "n1");
+    var root = Author.of("root", "", "n1");
 
     assertThat(root.claiming("𝐚".repeat(99)).person()).contains("𝐚".repeat(32));
     assertThat(ModelJson.write(root.claiming(" "))).doesNotContain("Person");

@@ -15,11 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
-import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.StoredFile.ConfigReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.FileTarget;
@@ -27,6 +25,7 @@ import skep.model.StoredFile.SecretReference;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.LogDriver;
 import skep.template.Template.TemplateException;
@@ -38,22 +37,15 @@ class TaskTemplateTest {
           "{\"Hostname\":\"höst\",\"Platform\":{\"Architecture\":\"x86_64\",\"OS\":\"linux\"}}");
 
   private static Task task(int slot, ContainerSpec container) {
-    return new Task(
-            "t1",
-            Version.NONE,
-            Instant.EPOCH,
-            Instant.EPOCH,
-            "s1",
-            "web",
-            slot,
-            Optional.of("n1"),
-            TaskSpec.of(container),
-            EndpointSpec.NONE,
-            Version.NONE,
-            TaskStatus.of(Instant.EPOCH, TaskState.ASSIGNED, ""),
-            TaskState.RUNNING,
-            Optional.empty(),
-            0)
+    return TaskBuilder.builder()
+        .id("t1")
+        .serviceId("s1")
+        .serviceName("web")
+        .slot(slot)
+        .nodeId(Optional.of("n1"))
+        .spec(TaskSpec.of(container))
+        .status(TaskStatus.of(Instant.EPOCH, TaskState.ASSIGNED, ""))
+        .build()
         .withServiceLabels(new TreeMap<>(Map.of("a.b", "ä", "c", "d")));
   }
 

@@ -103,7 +103,7 @@ class LeaderStatusTest {
     var members = new ArrayList<GroupView.Member>();
     members.add(
         new GroupView.Member(
-            "m1", true, true, Optional.empty(), Optional.empty(), Optional.empty()));
+            "m1", true, true, Optional.empty(), Optional.empty(), Optional.empty(), false));
     for (var other : others) {
       var millis = other.substring(3);
       Optional<Duration> age =
@@ -112,7 +112,8 @@ class LeaderStatusTest {
               : Optional.of(Duration.ofMillis(Long.parseLong(millis)));
       boolean isLinked = !millis.equals("gone") && !millis.equals("never");
       members.add(
-          new GroupView.Member(other.substring(0, 2), true, isLinked, age, age, Optional.empty()));
+          new GroupView.Member(
+              other.substring(0, 2), true, isLinked, age, age, Optional.empty(), false));
     }
     return new GroupView(
         "m1",

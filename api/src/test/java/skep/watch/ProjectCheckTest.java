@@ -72,7 +72,8 @@ final class ProjectCheckTest {
                     new DaemonConnection.Live("", Duration.ZERO, "")),
                 new SwarmNews.Loaded(SwarmObjects.of(1, objects)),
                 new SwarmNews.DataRead(
-                    new SwarmData(list(json, "/skep/volumes", VolumeInfo.class), List.of()))),
+                    new SwarmData(
+                        list(json, "/skep/volumes", VolumeInfo.class), List.of(), List.of()))),
             status.now());
     var history =
         ModelJson.read(StatsHistory.class, JsonText.write(json.get("/skep/stats/history")));
@@ -82,7 +83,8 @@ final class ProjectCheckTest {
                 ? List.of()
                 : list(json, "/skep/stacks/shop/revisions", RevisionInfo.class),
             unread.containsKey(StatusTopic.ERRORS) ? Optional.empty() : Optional.of(history),
-            new TreeMap<>(unread));
+            new TreeMap<>(unread),
+            List.of());
     var project = StackHealth.of(swarm.health().services()).getFirst();
     return ProjectCheck.of(project, swarm, records, status.now());
   }

@@ -32,7 +32,8 @@ public final class SampleGroup {
   /// @param answers whether the others hear it
   public static GroupView.Member member(String id, boolean isVoter, boolean answers) {
     var sinceContact = Optional.of(Duration.ZERO).filter(_ -> answers);
-    return new GroupView.Member(id, isVoter, answers, sinceContact, sinceContact, Optional.empty());
+    return new GroupView.Member(
+        id, isVoter, answers, sinceContact, sinceContact, Optional.empty(), false);
   }
 
   /// A voter that is heard, but whose log does not advance.

@@ -140,7 +140,8 @@ class CanaryRoutesTest extends DataPathFixture {
 
     int failed = Collections.frequency(post(200, "a=b"), "500");
     assertThat(failed).isBetween(10, 80);
-    assertThat(counts()).isEqualTo(new CanaryCounts(failed, failed, 200 - failed, 0));
+    assertThat(counts())
+        .isEqualTo(new CanaryCounts(failed, failed, 200 - failed, 0, Optional.empty()));
 
     serve("80/http", old, Optional.empty());
     assertThat(post(20, "a=b")).containsOnly("404");
@@ -159,7 +160,7 @@ class CanaryRoutesTest extends DataPathFixture {
     serve("80/http", old, canary(7, 100, gone.backend()));
 
     assertThat(post(5, "a=b")).containsOnly("204");
-    assertThat(counts()).isEqualTo(new CanaryCounts(5, 5, 0, 0));
+    assertThat(counts()).isEqualTo(new CanaryCounts(5, 5, 0, 0, Optional.empty()));
   }
 
   @ParameterizedTest
@@ -193,8 +194,8 @@ class CanaryRoutesTest extends DataPathFixture {
     assertThat(counts())
         .isEqualTo(
             isOfNew
-                ? new CanaryCounts(cut, cut, 40 - cut, 0)
-                : new CanaryCounts(40 - cut, 0, cut, cut));
+                ? new CanaryCounts(cut, cut, 40 - cut, 0, Optional.empty())
+                : new CanaryCounts(40 - cut, 0, cut, cut, Optional.empty()));
   }
 
   @Test
@@ -203,7 +204,7 @@ class CanaryRoutesTest extends DataPathFixture {
         "80/http", web("old", 204), canary(7, 100, started(TcpTask.dyingOnceAsked("t")).backend()));
 
     assertThat(post(3, "a=b")).containsOnly("502");
-    assertThat(counts()).isEqualTo(new CanaryCounts(3, 3, 0, 0));
+    assertThat(counts()).isEqualTo(new CanaryCounts(3, 3, 0, 0, Optional.empty()));
   }
 
   @ParameterizedTest
@@ -219,7 +220,7 @@ class CanaryRoutesTest extends DataPathFixture {
     assertThat(post(20, ofOld)).containsOnly("204");
     assertThat(post(20, ofNew)).containsOnly("500");
 
-    assertThat(counts()).isEqualTo(before.plus(new CanaryCounts(20, 20, 20, 0)));
+    assertThat(counts()).isEqualTo(before.plus(new CanaryCounts(20, 20, 20, 0, Optional.empty())));
     assertThat(failedVisitors()).isEqualTo(failed).isPositive();
   }
 
@@ -238,7 +239,7 @@ class CanaryRoutesTest extends DataPathFixture {
           .doesNotContain("skep-visitor");
     }
 
-    assertThat(counts()).isEqualTo(new CanaryCounts(10, 10, 20, 0));
+    assertThat(counts()).isEqualTo(new CanaryCounts(10, 10, 20, 0, Optional.empty()));
     assertThat(failedVisitors()).isOne();
   }
 
@@ -328,7 +329,7 @@ class CanaryRoutesTest extends DataPathFixture {
       }
     }
 
-    assertThat(counts()).isEqualTo(new CanaryCounts(0, 0, 1, 1));
+    assertThat(counts()).isEqualTo(new CanaryCounts(0, 0, 1, 1, Optional.empty()));
     assertThat(path.routes().getFirst().abandoned()).isEqualTo(1);
     assertThat(path.routes().getFirst().errors()).isZero();
   }

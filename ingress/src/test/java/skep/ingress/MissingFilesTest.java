@@ -398,7 +398,7 @@ class MissingFilesTest extends ScriptedRouteFixture {
         .noneMatch(line -> line.startsWith("set-cookie"));
 
     var counts = path.canaries().getFirst().counts().withVisitors(Optional.empty());
-    assertThat(counts).isEqualTo(new CanaryCounts(0, 0, 1, 0));
+    assertThat(counts).isEqualTo(new CanaryCounts(0, 0, 1, 0, Optional.empty()));
   }
 
   @Test

@@ -34,14 +34,14 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
-import skep.model.NodeDescription;
+import skep.model.NodeBuilder;
 import skep.model.Service;
 import skep.model.ServiceMode;
-import skep.model.ServiceSpec;
-import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.ServiceSpecBuilder;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 
 /// The dashboard's own process in a pseudo-terminal (of `script`), over a daemon that only tells:
@@ -267,31 +267,29 @@ final class DashBenchmark {
         1,
         true,
         List.of(),
-        List.of());
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static Node node(int number) {
-    return new Node(
-        "n" + number,
-        new Version(1),
-        Instant.now(),
-        Instant.now(),
-        new NodeSpec("node-" + number, new TreeMap<>(), NodeRole.WORKER, Availability.ACTIVE),
-        NodeDescription.UNKNOWN,
-        new NodeStatus(NodeState.READY, "", "192.0.2.1"),
-        Optional.empty());
+    return NodeBuilder.builder()
+        .id("n" + number)
+        .version(new Version(1))
+        .createdAt(Instant.now())
+        .updatedAt(Instant.now())
+        .spec(new NodeSpec("node-" + number, new TreeMap<>(), NodeRole.WORKER, Availability.ACTIVE))
+        .status(new NodeStatus(NodeState.READY, "", "192.0.2.1"))
+        .build();
   }
 
   private static Service service(int number, int tasks) {
     var spec =
-        new ServiceSpec(
-            "service-" + number,
-            new TreeMap<>(),
-            spec(number),
-            ServiceMode.replicated(Math.max(1, tasks / SERVICES)),
-            Optional.empty(),
-            Optional.empty(),
-            EndpointSpec.NONE);
+        ServiceSpecBuilder.builder()
+            .name("service-" + number)
+            .taskTemplate(spec(number))
+            .mode(ServiceMode.replicated(Math.max(1, tasks / SERVICES)))
+            .build();
     return Service.created("s" + number, Instant.now(), spec, new Version(1));
   }
 
@@ -309,21 +307,17 @@ final class DashBenchmark {
 
   private static Task task(int number, int nodes, TaskState state, String error, long version) {
     int service = number % SERVICES;
-    return new Task(
-        "t" + number,
-        new Version(version),
-        Instant.EPOCH,
-        Instant.now(),
-        "s" + service,
-        "service-" + service,
-        1 + number / SERVICES,
-        Optional.of("n" + number % nodes),
-        spec(service),
-        EndpointSpec.NONE,
-        new Version(1),
-        TaskStatus.of(Instant.now(), state, "").withErr(error),
-        TaskState.RUNNING,
-        Optional.empty(),
-        0);
+    return TaskBuilder.builder()
+        .id("t" + number)
+        .version(new Version(version))
+        .updatedAt(Instant.now())
+        .serviceId("s" + service)
+        .serviceName("service-" + service)
+        .slot(1 + number / SERVICES)
+        .nodeId(Optional.of("n" + number % nodes))
+        .spec(spec(service))
+        .specVersion(new Version(1))
+        .status(TaskStatus.of(Instant.now(), state, "").withErr(error))
+        .build();
   }
 }

@@ -30,7 +30,7 @@ final class DashBrokenLinkTest {
     var objects = new ArrayList<ClusterObject>(list(swarm, "/nodes", Node.class));
     objects.addAll(list(swarm, "/services", Service.class));
     objects.addAll(list(swarm, "/tasks", Task.class));
-    var data = new SwarmData(list(swarm, "/skep/volumes", VolumeInfo.class), List.of());
+    var data = new SwarmData(list(swarm, "/skep/volumes", VolumeInfo.class), List.of(), List.of());
     return Views.view(status, objects.toArray(ClusterObject[]::new))
         .after(List.of(new SwarmView.SwarmNews.DataRead(data)), status.now());
   }

@@ -32,8 +32,7 @@ import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserError;
 import skep.model.Cluster;
-import skep.model.ClusterObject.Version;
-import skep.model.ClusterSpec;
+import skep.model.ClusterBuilder;
 import skep.model.ModelJson;
 import skep.shell.terminal.Console;
 import skep.tui.cells.Area.Size;
@@ -400,15 +399,7 @@ final class DashRunTest {
   }
 
   static Cluster cluster() {
-    return new Cluster(
-        "c",
-        Version.NONE,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        ClusterSpec.defaults(),
-        Optional.empty(),
-        false,
-        Optional.empty());
+    return ClusterBuilder.builder().id("c").build();
   }
 
   /// Nobody waits here.

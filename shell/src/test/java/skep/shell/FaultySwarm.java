@@ -115,7 +115,7 @@ final class FaultySwarm {
     var all = new ArrayList<>(tasks);
     var last = all.removeLast();
     var container =
-        new Task.ContainerStatus("c", 1, 0).withOomKills(Optional.of(new OomKills(count, NOW)));
+        Task.ContainerStatus.of("c", 1, 0).withOomKills(Optional.of(new OomKills(count, NOW)));
     all.add(last.withStatus(last.status().withContainerStatus(Optional.of(container))));
     tasks =
         all.stream()
@@ -180,7 +180,7 @@ final class FaultySwarm {
 
   /// A problem of the swarm that the managers report.
   FaultySwarm reported(String kind, String name, String text) {
-    reported.add(new ReportedProblem(kind, name, name, true, text, text, "see the log"));
+    reported.add(new ReportedProblem(kind, name, name, true, text, text, "see the log", List.of()));
     return this;
   }
 
@@ -325,8 +325,9 @@ final class FaultySwarm {
         List.of(json(IngressPort.class, port)),
         List.of(json(RouteInfo.class, route)),
         networks,
-        new SwarmData(volumes, warnings),
-        reported);
+        new SwarmData(volumes, warnings, List.of()),
+        reported,
+        Optional.empty());
   }
 
   private List<ClusterObject> objects() {

@@ -297,7 +297,7 @@ final class ProblemsEverywhereTest {
               var text = StatusTexts.halfWrittenNetwork("/d");
               s.task(TaskState.REJECTED, text)
                   .networks
-                  .add(new NetworkProblem("m1-id", "m1", "a", text));
+                  .add(new NetworkProblem("m1-id", "m1", "a", text, "", List.of()));
             },
             "half-written network",
             "sudo mv /d/network/files/local-kv.db",
@@ -307,8 +307,8 @@ final class ProblemsEverywhereTest {
             s ->
                 s.networks.addAll(
                     List.of(
-                        new NetworkProblem("n2-id", "n2", "a", "no WireGuard"),
-                        new NetworkProblem("n2-id", "n2", "b", "no WireGuard"))),
+                        new NetworkProblem("n2-id", "n2", "a", "no WireGuard", "", List.of()),
+                        new NetworkProblem("n2-id", "n2", "b", "no WireGuard", "", List.of()))),
             Tone.BAD,
             "no WireGuard",
             NODE_LOG,
@@ -343,7 +343,9 @@ final class ProblemsEverywhereTest {
         warning("leftover copy", s -> s.volume("", "leftover"), "leftover copy", VOLUME, "warning"),
         warning(
             "bind mount was left behind",
-            s -> s.warnings.add(new DataWarning("web-id", "web", "web.1 moved from n2")),
+            s ->
+                s.warnings.add(
+                    new DataWarning("web-id", "web", "web.1 moved from n2", Optional.empty())),
             "moved from n2",
             WHY,
             "warning"));

@@ -220,7 +220,7 @@ final class RepairOffersTest {
 
   private static SwarmData volume(String fields) {
     var text = "{'Name':'data','Type':'local','State':'ok','Services':['web']," + fields + "}";
-    return new SwarmData(List.of(json(VolumeInfo.class, text)), List.of());
+    return new SwarmData(List.of(json(VolumeInfo.class, text)), List.of(), List.of());
   }
 
   private static SwarmView with(SwarmData data) {

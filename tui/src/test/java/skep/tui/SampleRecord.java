@@ -79,8 +79,10 @@ public final class SampleRecord {
             7,
             Instant.parse("2026-01-01T11:00:00Z"),
             List.of(),
-            new RevisionSource("1a2b3c4d5e", false, "Ann", false),
-            0);
+            new RevisionSource("1a2b3c4d5e", false, "Ann", false, Optional.empty()),
+            0,
+            Optional.empty(),
+            Optional.empty());
     return new RecordedData(
         query,
         List.of(history),

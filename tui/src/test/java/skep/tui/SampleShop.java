@@ -70,26 +70,35 @@ public final class SampleShop {
         var source =
             new RevisionSource(
                 "1a2b3c4d5e", false, "Ann", false, Optional.of("Show prices with tax"));
-        var dirty = new RevisionSource("6f7e8d9c0b", true, "Bob", false);
+        var dirty = new RevisionSource("6f7e8d9c0b", true, "Bob", false, Optional.empty());
         var time = SampleSwarm.NOW.minusSeconds(90);
         yield Fetched.of(
             wanted,
             List.of(
-                new RevisionInfo(1, time, List.of("api: image api:1"), source, 0),
+                new RevisionInfo(
+                    1,
+                    time,
+                    List.of("api: image api:1"),
+                    source,
+                    0,
+                    Optional.empty(),
+                    Optional.empty()),
                 new RevisionInfo(
                     2,
                     time,
                     List.of("api: Image: api:1 -> api:2"),
                     dirty,
                     0,
-                    ended(time, DeploymentVerdict.FAILED)),
+                    ended(time, DeploymentVerdict.FAILED),
+                    Optional.empty()),
                 new RevisionInfo(
                     3,
                     time,
                     List.of("api: Image: api:2 -> api:1"),
                     source.withRollback(true),
                     1,
-                    ended(time, DeploymentVerdict.SUCCEEDED))));
+                    ended(time, DeploymentVerdict.SUCCEEDED),
+                    Optional.empty())));
       }
       case Fetched.Request.FileUsers wanted -> Fetched.of(wanted, List.of());
       case Fetched.Request.Printout wanted ->
@@ -194,7 +203,7 @@ public final class SampleShop {
         model,
         new SwarmNews.Loaded(objects),
         new SwarmNews.Observed(SampleSwarm.status(), List.of(), routes, List.of(), live),
-        new SwarmNews.DataRead(new SwarmData(volumes, List.of())));
+        new SwarmNews.DataRead(new SwarmData(volumes, List.of(), List.of())));
   }
 
   private static StoredFile.FileSpec file(String name, String data) {

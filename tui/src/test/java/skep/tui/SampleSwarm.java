@@ -35,22 +35,24 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
-import skep.model.NodeDescription;
+import skep.model.NodeBuilder;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeDescriptionBuilder;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Service.Endpoint;
 import skep.model.Service.UpdateStatus;
 import skep.model.Service.VirtualIp;
 import skep.model.ServiceMode;
-import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.ServiceSpecBuilder;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.NetworkTarget;
 import skep.model.TaskSpec.Placement;
@@ -195,7 +197,12 @@ public final class SampleSwarm {
         List.of(),
         List.of(
             new NetworkProblem(
-                "m2", "m2", "vault", "its kernel has no WireGuard: modprobe wireguard")),
+                "m2",
+                "m2",
+                "vault",
+                "its kernel has no WireGuard: modprobe wireguard",
+                "",
+                List.of())),
         new DaemonConnection.Live("m2", Duration.ofMillis(8), ""));
   }
 
@@ -335,26 +342,28 @@ public final class SampleSwarm {
     }
     var engine = new EngineDescription("28.2.2", new TreeMap<>(), List.of());
     var description =
-        new NodeDescription(
-            name,
-            new Platform("amd64", "linux"),
-            new Resources(4_000_000_000L, 8L << 30),
-            engine,
-            Optional.empty());
+        NodeDescriptionBuilder.builder()
+            .hostname(name)
+            .platform(new Platform("amd64", "linux"))
+            .resources(new Resources(4_000_000_000L, 8L << 30))
+            .engine(engine)
+            .build();
     var manager = ManagerStatus.of("192.0.2.1" + number + ":2377", "raft-" + name, "");
-    return new Node(
-        name,
-        new Version(50 + number),
-        NOW.minusSeconds(86_400L * 3),
-        NOW.minusSeconds(3600),
-        new NodeSpec(
-            "",
-            labels,
-            isManager ? NodeRole.MANAGER : NodeRole.WORKER,
-            number == 6 ? Availability.DRAIN : Availability.ACTIVE),
-        description,
-        new NodeStatus(NodeState.READY, "", "192.0.2.1" + number),
-        isManager ? Optional.of(manager) : Optional.empty());
+    return NodeBuilder.builder()
+        .id(name)
+        .version(new Version(50 + number))
+        .createdAt(NOW.minusSeconds(86_400L * 3))
+        .updatedAt(NOW.minusSeconds(3600))
+        .spec(
+            new NodeSpec(
+                "",
+                labels,
+                isManager ? NodeRole.MANAGER : NodeRole.WORKER,
+                number == 6 ? Availability.DRAIN : Availability.ACTIVE))
+        .description(description)
+        .status(new NodeStatus(NodeState.READY, "", "192.0.2.1" + number))
+        .managerStatus(isManager ? Optional.of(manager) : Optional.empty())
+        .build();
   }
 
   static Service service(String name, ServiceMode mode, String image, int port) {
@@ -374,24 +383,29 @@ public final class SampleSwarm {
         networks(name).stream()
             .map(id ->
                 new NetworkTarget(
-                    id, isDb ? List.of("postgres", "sql") : List.of(), new TreeMap<>()))
+                    id,
+                    isDb ? List.of("postgres", "sql") : List.of(),
+                    new TreeMap<>(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()))
             .toList();
     var addresses =
         networks(name).stream()
             .filter(_ -> !isDb)
-            .map(id -> new VirtualIp(id, address(id, name.equals("web") ? 2 : 3)))
+            .map(id -> new VirtualIp(id, address(id, name.equals("web") ? 2 : 3), Optional.empty()))
             .toList();
     var spec =
-        new ServiceSpec(
-            name,
-            labels,
-            TaskSpec.of(ContainerSpec.ofImage(image))
-                .withNetworks(targets)
-                .withPlacement(name.equals("batch") ? SSD_ONLY : Placement.ANYWHERE),
-            mode,
-            Optional.empty(),
-            Optional.empty(),
-            ports);
+        ServiceSpecBuilder.builder()
+            .name(name)
+            .labels(labels)
+            .taskTemplate(
+                TaskSpec.of(ContainerSpec.ofImage(image))
+                    .withNetworks(targets)
+                    .withPlacement(name.equals("batch") ? SSD_ONLY : Placement.ANYWHERE))
+            .mode(mode)
+            .endpointSpec(ports)
+            .build();
     return Service.created("s-" + name, NOW.minusSeconds(7200), spec, new Version(2))
         .withEndpoint(Optional.of(new Endpoint(ports, ports.ports(), addresses)))
         .withVersion(new Version(60));
@@ -408,22 +422,19 @@ public final class SampleSwarm {
   private static Task task(String service, int slot, String suffix) {
     boolean isOld = !suffix.isEmpty();
     var at = NOW.minusSeconds(isOld ? 900 : 600);
-    return new Task(
-            "t-" + service + "-" + slot + suffix,
-            new Version(70),
-            at,
-            at,
-            "s-" + service,
-            service,
-            slot,
-            Optional.empty(),
-            TaskSpec.of(ContainerSpec.ofImage(service + ":1")),
-            EndpointSpec.NONE,
-            new Version(2),
-            TaskStatus.of(at, TaskState.NEW, ""),
-            isOld ? TaskState.SHUTDOWN : TaskState.RUNNING,
-            Optional.empty(),
-            0)
+    return TaskBuilder.builder()
+        .id("t-" + service + "-" + slot + suffix)
+        .version(new Version(70))
+        .createdAt(at)
+        .updatedAt(at)
+        .serviceId("s-" + service)
+        .serviceName(service)
+        .slot(slot)
+        .spec(TaskSpec.of(ContainerSpec.ofImage(service + ":1")))
+        .specVersion(new Version(2))
+        .status(TaskStatus.of(at, TaskState.NEW, ""))
+        .desiredState(isOld ? TaskState.SHUTDOWN : TaskState.RUNNING)
+        .build()
         .withNetworks(
             networks(service).stream()
                 .map(id ->
@@ -539,7 +550,9 @@ public final class SampleSwarm {
         1,
         true,
         List.of(),
-        managers);
+        managers,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static SwarmStatus lostStatus() {
@@ -569,7 +582,9 @@ public final class SampleSwarm {
         0,
         false,
         List.of("m2 unreachable (last seen 41s ago)"),
-        managers);
+        managers,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// @param last number of log entries behind, or of seconds since the last contact
@@ -587,7 +602,8 @@ public final class SampleSwarm {
         Optional.of(answers ? last : 0L),
         Optional.of(NOW.minusSeconds(answers ? 0 : last)),
         Optional.of(NOW.plusSeconds(86_400 * 60)),
-        Optional.of(2L));
+        Optional.of(2L),
+        Optional.empty());
   }
 
   private static List<IngressPort> ports() {
@@ -619,7 +635,8 @@ public final class SampleSwarm {
               0,
               5_000_000L * slot,
               90_000_000L * slot,
-              List.of()));
+              List.of(),
+              Optional.empty()));
     }
     return List.of(
         new IngressPort(

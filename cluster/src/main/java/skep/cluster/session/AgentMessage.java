@@ -196,7 +196,6 @@ public sealed interface AgentMessage {
       @Json.Property("Rounds") List<VolumeRound> stored,
       @Json.Property("StoreRead") boolean isStoreRead)
       implements FromAgent {
-    @Json.Creator
     public Volumes {
       copies = Fields.map(copies);
       engineId = Fields.option(engineId);

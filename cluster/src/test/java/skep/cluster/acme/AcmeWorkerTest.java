@@ -39,7 +39,7 @@ import skep.model.AcmeAccount;
 import skep.model.AcmeBinding;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
-import skep.model.Cluster;
+import skep.model.ClusterBuilder;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
@@ -102,15 +102,12 @@ class AcmeWorkerTest {
 
   private void configure(AcmeConfig config) {
     world.put(
-        new Cluster(
-            "swarm1",
-            Version.NONE,
-            world.now(),
-            world.now(),
-            ClusterSpec.defaults().withAcme(Optional.of(config)),
-            Optional.empty(),
-            false,
-            Optional.empty()));
+        ClusterBuilder.builder()
+            .id("swarm1")
+            .createdAt(world.now())
+            .updatedAt(world.now())
+            .spec(ClusterSpec.defaults().withAcme(Optional.of(config)))
+            .build());
   }
 
   /// Each step by another leader, which knows only what is in the log.
@@ -337,7 +334,9 @@ class AcmeWorkerTest {
     route("80");
     settle();
     world.put(stored(HOST).withAdviceAt(Optional.of(Instant.EPOCH)));
-    configure(new AcmeConfig(pebble.config().email(), pebble.config().url(), ""));
+    configure(
+        new AcmeConfig(
+            pebble.config().email(), pebble.config().url(), "", Optional.empty(), false));
     var failed = step(planned().getFirst());
     assertThat(failed.problem()).isNotEmpty();
     assertThat(planned()).isEmpty();
@@ -354,7 +353,9 @@ class AcmeWorkerTest {
   void the_ca_gets_a_new_address() throws Exception {
     var _ = step(new CertificateStep.PlaceOrder(HOST, Optional.empty()));
     for (var email : List.of("new@example.com", "")) {
-      configure(new AcmeConfig(email, pebble.config().url(), pebble.config().caPem()));
+      configure(
+          new AcmeConfig(
+              email, pebble.config().url(), pebble.config().caPem(), Optional.empty(), false));
       settle();
       try (var client = client()) {
         assertThat(client.read(account().url()).json().get("contact").texts())
@@ -364,7 +365,9 @@ class AcmeWorkerTest {
           .contains(email);
     }
 
-    configure(new AcmeConfig("no address", pebble.config().url(), pebble.config().caPem()));
+    configure(
+        new AcmeConfig(
+            "no address", pebble.config().url(), pebble.config().caPem(), Optional.empty(), false));
     settle();
     assertThat(account().nextTry()).isPresent();
   }

@@ -17,8 +17,7 @@ import skep.core.reconcile.World;
 import skep.core.routing.IngressRouter;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
-import skep.model.Cluster;
-import skep.model.ClusterObject.Version;
+import skep.model.ClusterBuilder;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.AcmeConfig;
 
@@ -34,15 +33,12 @@ final class FirstCertificateTest {
   void swarm() {
     var acme = new AcmeConfig("", "https://127.0.0.1:0/directory", "", Optional.empty(), false);
     world.put(
-        new Cluster(
-            "swarm1",
-            Version.NONE,
-            world.now(),
-            world.now(),
-            ClusterSpec.defaults().withAcme(Optional.of(acme)),
-            Optional.empty(),
-            false,
-            Optional.empty()));
+        ClusterBuilder.builder()
+            .id("swarm1")
+            .createdAt(world.now())
+            .updatedAt(world.now())
+            .spec(ClusterSpec.defaults().withAcme(Optional.of(acme)))
+            .build());
     world.service(
         World.spec("web", World.global())
             .withLabels(new TreeMap<>(Map.of("skep.route." + HOST, "80"))));

@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import skep.ingress.ca.WebKey;
 import skep.model.ClusterSpec.AcmeConfig;
 
@@ -96,7 +97,9 @@ record Pebble(Process dns, Process server, Path log, AcmeConfig config, int http
             new AcmeConfig(
                 "admin@example.com",
                 "https://localhost:" + ports.get(0) + "/dir",
-                root.certificatePem()),
+                root.certificatePem(),
+                Optional.empty(),
+                false),
             ports.get(2),
             ports.get(3));
     for (int i = 0; !pebble.text().contains("Listening on"); i++) {

@@ -60,7 +60,7 @@ class AgentVolumesTest extends AgentFixture {
   private void claim(HomeState state) {
     managers.tell(
         new AgentMessage.VolumeHomes(
-            ++claimsSent, List.of(new VolumeClaim("data-1", MARKER, state))));
+            ++claimsSent, List.of(new VolumeClaim("data-1", MARKER, state, List.of(), false))));
   }
 
   /// `absent`, `unmarked`, or id and generation: `v2`.

@@ -3,12 +3,11 @@ package skep.cluster.agent;
 import java.time.Instant;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
-import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
-import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 
 /// Tasks and containers for tests.
@@ -18,22 +17,17 @@ final class Tasks {
   private Tasks() {}
 
   static Task assigned(String id, String image) {
-    return new Task(
-        id,
-        Version.NONE,
-        NOW,
-        NOW,
-        "s1",
-        "web",
-        1,
-        Optional.of("n1"),
-        TaskSpec.of(ContainerSpec.ofImage(image)),
-        EndpointSpec.NONE,
-        Version.NONE,
-        TaskStatus.of(NOW, TaskState.ASSIGNED, "scheduler assigned task to node"),
-        TaskState.RUNNING,
-        Optional.empty(),
-        0);
+    return TaskBuilder.builder()
+        .id(id)
+        .createdAt(NOW)
+        .updatedAt(NOW)
+        .serviceId("s1")
+        .serviceName("web")
+        .slot(1)
+        .nodeId(Optional.of("n1"))
+        .spec(TaskSpec.of(ContainerSpec.ofImage(image)))
+        .status(TaskStatus.of(NOW, TaskState.ASSIGNED, "scheduler assigned task to node"))
+        .build();
   }
 
   static TaskContainer container(

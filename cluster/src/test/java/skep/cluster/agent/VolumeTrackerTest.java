@@ -46,7 +46,9 @@ class VolumeTrackerTest {
       new VolumeTracker(world.process("n1"), volumes, NoServices.COPIES, _ -> {});
 
   private Optional<String> problem(Map<String, String> claimants, long generation) {
-    tracker.claimed(List.of(new VolumeClaim("data", new Marker("v", generation), HomeState.NEW)));
+    tracker.claimed(
+        List.of(
+            new VolumeClaim("data", new Marker("v", generation), HomeState.NEW, List.of(), false)));
     var names = new TreeMap<>(Map.of("data", Storage.LOCAL));
     var checked = tracker.check(new TaskMounts(names, List.of(), new TreeMap<>(claimants)));
     world.runFor(Duration.ofSeconds(1));

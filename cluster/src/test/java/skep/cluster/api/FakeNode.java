@@ -49,7 +49,7 @@ public final class FakeNode implements NodeControl {
   @Override
   public CompletableFuture<DryRun> dryRun(Step step) {
     var change = new DryRun.Change("rehearse", "node", "", step.getClass().getSimpleName(), "");
-    return CompletableFuture.completedFuture(new DryRun(List.of(change), List.of()));
+    return CompletableFuture.completedFuture(new DryRun(List.of(change), List.of(), List.of()));
   }
 
   @Override

@@ -17,6 +17,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
@@ -107,22 +108,19 @@ public final class SampleSwarm {
 
   public static Task task(String id, String serviceId, int slot, String node) {
     var service = service(serviceId, "web", 2);
-    return new Task(
-        id,
-        Version.NONE,
-        T,
-        T,
-        serviceId,
-        "web",
-        slot,
-        Optional.of(node),
-        service.spec().taskTemplate(),
-        service.spec().endpointSpec(),
-        new Version(1),
-        TaskStatus.of(T, TaskState.RUNNING, "started"),
-        TaskState.RUNNING,
-        Optional.empty(),
-        0);
+    return TaskBuilder.builder()
+        .id(id)
+        .createdAt(T)
+        .updatedAt(T)
+        .serviceId(serviceId)
+        .serviceName("web")
+        .slot(slot)
+        .nodeId(Optional.of(node))
+        .spec(service.spec().taskTemplate())
+        .endpoint(service.spec().endpointSpec())
+        .specVersion(new Version(1))
+        .status(TaskStatus.of(T, TaskState.RUNNING, "started"))
+        .build();
   }
 
   public static ApiRequest request(String method, String path, String body) {

@@ -40,13 +40,13 @@ class ImageSweeperTest {
   }
 
   private static ImageOrders unnamed(String... names) {
-    return new ImageOrders(List.of(), List.of(), List.of(), List.of(names));
+    return new ImageOrders(List.of(), List.of(), List.of(), List.of(names), List.of());
   }
 
   @Test
   void an_image_that_is_still_being_pushed_stays_for_an_hour() throws IOException {
     var images = new NodeImageList(new TreeMap<>(Map.of("id", List.of("tag"))), List.of());
-    var unknown = new ImageOrders(List.of(), List.of("id"), List.of("id"), List.of());
+    var unknown = new ImageOrders(List.of(), List.of("id"), List.of("id"), List.of(), List.of());
     sweeper.received("id");
 
     assertThat(sweeper.unneeded(images, unknown, true, 0)).isEmpty();

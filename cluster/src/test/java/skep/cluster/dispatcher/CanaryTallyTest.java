@@ -63,7 +63,12 @@ final class CanaryTallyTest {
   void a_visitor_counts_once_and_each_request_through_an_earlier_version_is_one() {
     var client = new FailedVisitor(7, true, 10);
     var earlier =
-        new CanaryReport(web.id(), web.specVersion(), new CanaryCounts(5, 1, 45, 2), List.of(), 0);
+        new CanaryReport(
+            web.id(),
+            web.specVersion(),
+            new CanaryCounts(5, 1, 45, 2, Optional.empty()),
+            List.of(),
+            0);
 
     take("n1", world.now(), report(9, client), report(9, client));
     take("n2", world.now(), report(9, client), earlier);

@@ -57,6 +57,7 @@ import skep.model.Task;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 
 /// How nodes get the ingress table, and how a task that is to stop waits until none of them sends
 /// it anything.
@@ -103,22 +104,20 @@ class IngressPublisherTest {
     var plain =
         StoredObjects.task(
             id, "s1", Optional.of(node), TaskState.RUNNING, TaskState.RUNNING, ENDPOINT);
-    return new Task(
-        id,
-        plain.version(),
-        plain.createdAt(),
-        plain.updatedAt(),
-        "s1",
-        "web",
-        slot,
-        Optional.of(node),
-        web(2).spec().taskTemplate(),
-        ENDPOINT,
-        plain.specVersion(),
-        status,
-        TaskState.RUNNING,
-        Optional.empty(),
-        0);
+    return TaskBuilder.builder()
+        .id(id)
+        .version(plain.version())
+        .createdAt(plain.createdAt())
+        .updatedAt(plain.updatedAt())
+        .serviceId("s1")
+        .serviceName("web")
+        .slot(slot)
+        .nodeId(Optional.of(node))
+        .spec(web(2).spec().taskTemplate())
+        .endpoint(ENDPOINT)
+        .specVersion(plain.specVersion())
+        .status(status)
+        .build();
   }
 
   @Test

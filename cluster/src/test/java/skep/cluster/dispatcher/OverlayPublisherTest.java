@@ -105,8 +105,8 @@ class OverlayPublisherTest {
     publisher.served("n1", new OverlayServed(publisher.version(cluster.state()), problems));
     assertThat(publisher.problems(cluster.state()))
         .containsExactly(
-            new NetworkProblem("n1", "n1", "", "nft is missing"),
-            new NetworkProblem("n1", "n1", "app", "no bridge"));
+            new NetworkProblem("n1", "n1", "", "nft is missing", "", List.of()),
+            new NetworkProblem("n1", "n1", "app", "no bridge", "", List.of()));
 
     publisher.served("n1", new OverlayServed(publisher.version(cluster.state()), new TreeMap<>()));
     assertThat(publisher.problems(cluster.state())).isEmpty();

@@ -19,15 +19,15 @@ import skep.base.testing.Await;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskNetworks.NetworkAddress;
+import skep.core.SampleRecords;
 import skep.core.overlay.plan.BridgeNetwork;
 import skep.core.overlay.plan.BridgeNetwork.BridgeSubnet;
-import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.NodeVolumes.VolumeCopy;
-import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
@@ -50,22 +50,15 @@ public interface EngineContract {
   ContainerSpec missing();
 
   static Task task(String id, ContainerSpec spec) {
-    return new Task(
-        id,
-        Version.NONE,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        "s1",
-        "web",
-        1,
-        Optional.of("n1"),
-        TaskSpec.of(spec),
-        EndpointSpec.NONE,
-        Version.NONE,
-        TaskStatus.of(Instant.EPOCH, TaskState.ASSIGNED, ""),
-        TaskState.RUNNING,
-        Optional.empty(),
-        0);
+    return TaskBuilder.builder()
+        .id(id)
+        .serviceId("s1")
+        .serviceName("web")
+        .slot(1)
+        .nodeId(Optional.of("n1"))
+        .spec(TaskSpec.of(spec))
+        .status(TaskStatus.of(Instant.EPOCH, TaskState.ASSIGNED, ""))
+        .build();
   }
 
   static <T> T get(CompletableFuture<T> result) {
@@ -113,7 +106,7 @@ public interface EngineContract {
   default void a_marker_lasts_as_long_as_its_volume() throws Exception {
     var volumes = engine().volumes();
     var name = "skep-contract-marked";
-    var unmarked = new VolumeCopy(Storage.LOCAL, Optional.empty());
+    var unmarked = SampleRecords.volumeCopy(Storage.LOCAL);
     assertThat(failure(volumes.mark(name, new Marker("v", 1))).kind())
         .isEqualTo(EngineException.Kind.NOT_FOUND);
     var first = run(task("marked1", mounting(name, lasting())));

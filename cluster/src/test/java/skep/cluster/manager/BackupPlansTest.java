@@ -137,8 +137,10 @@ class BackupPlansTest {
   }
 
   private List<String> problems() {
-    var data = new SwarmData(new VolumeView(world.state()).all(), List.of());
-    var reports = new SwarmReports(List.of(), List.of(), List.of(), List.of(), data);
+    var data = new SwarmData(new VolumeView(world.state()).all(), List.of(), List.of());
+    var reports =
+        new SwarmReports(
+            List.of(), List.of(), List.of(), List.of(), data, List.of(), Optional.empty());
     return ProblemList.of(List.of(), List.of(), List.of(), reports, world.now()).stream()
         .filter(problem -> problem.subject() == Problem.Subject.BACKUP)
         .map(Problem::text)
@@ -714,7 +716,13 @@ class BackupPlansTest {
     var warnings = DataWarnings.ofSwarm(world.state(), world.now());
     var reports =
         new SwarmReports(
-            List.of(), List.of(), List.of(), List.of(), new SwarmData(List.of(), warnings));
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            new SwarmData(List.of(), warnings, List.of()),
+            List.of(),
+            Optional.empty());
     assertThat(ProblemList.of(List.of(), List.of(), List.of(), reports, world.now()))
         .extracting(Problem::text)
         .containsExactly("the backup of the swarm failed: no manager is ready");

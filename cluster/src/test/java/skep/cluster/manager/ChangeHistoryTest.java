@@ -23,6 +23,7 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreCodec;
 import skep.core.store.StoredObjects;
+import skep.model.BackupRunBuilder;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
@@ -41,8 +42,8 @@ import skep.model.NodeDescription.Platform;
 import skep.model.OomKills;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
-import skep.model.ScheduleStatus;
 import skep.model.ScheduleStatus.RunState;
+import skep.model.ScheduleStatusBuilder;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
@@ -52,7 +53,6 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.VolumeBackup;
-import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.model.VolumeMove;
 import skep.model.Webhook;
@@ -64,7 +64,7 @@ import skep.view.TaskHealth;
 /// What the history records of requests and failures, what it hides, and what it keeps.
 class ChangeHistoryTest {
   private static final GroupView GROUP = SampleGroup.alone();
-  private static final Author ANN = new Author("root", "ann", "m1");
+  private static final Author ANN = Author.of("root", "ann", "m1");
 
   private ClusterState state = ClusterState.EMPTY;
   private Instant now = StoredObjects.T;
@@ -191,7 +191,7 @@ class ChangeHistoryTest {
     var backup = ModelJson.read(VolumeBackup.class, "{\"ID\":\"data\"}");
     var plan = BackupOptions.ofFlags(Map.of("repo", "/b", "password-secret", "pw")).plan();
     var source = new BackupSource("w1", "w1", List.of("data"), new TreeMap<>(), "");
-    var run = new BackupRun("r1", plan, false, source, now, "", Optional.empty());
+    var run = BackupRunBuilder.builder().id("r1").plan(plan).source(source).startedAt(now).build();
     change("", draft -> draft.put(backup));
 
     change("start backup", draft -> draft.put(backup.withRun(Optional.of(run))));
@@ -362,7 +362,7 @@ class ChangeHistoryTest {
     var running = failed("").withStatus(TaskStatus.of(now, TaskState.RUNNING, ""));
     for (int kills : List.of(1, 1, 4)) {
       var container =
-          new Task.ContainerStatus("c", 1, 0).withOomKills(Optional.of(new OomKills(kills, now)));
+          Task.ContainerStatus.of("c", 1, 0).withOomKills(Optional.of(new OomKills(kills, now)));
       pass(draft ->
           draft.put(
               running.withStatus(running.status().withContainerStatus(Optional.of(container)))));
@@ -442,15 +442,13 @@ class ChangeHistoryTest {
   void a_failed_run_is_recorded_with_its_cause() {
     create();
     var running =
-        new ScheduleStatus(
-            new JobSchedule("@daily", ""),
-            now,
-            Optional.empty(),
-            new Version(77),
-            Optional.of(now),
-            RunState.RUNNING,
-            Optional.empty(),
-            false);
+        ScheduleStatusBuilder.builder()
+            .schedule(new JobSchedule("@daily", ""))
+            .plannedAt(now)
+            .run(new Version(77))
+            .lastRun(Optional.of(now))
+            .state(RunState.RUNNING)
+            .build();
     var job =
         web()
             .spec()

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.SampleGroup;
+import skep.core.SampleRecords;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
@@ -48,7 +49,7 @@ import skep.view.GroupView.RaftRole;
 /// A {@link World} of three nodes with disks, whose users send real requests. Its agents create and
 /// mark volumes but check nothing, so that tests see what the leader alone decides.
 final class DataWorld {
-  static final VolumeCopy UNMARKED = new VolumeCopy(Storage.LOCAL, Optional.empty());
+  static final VolumeCopy UNMARKED = SampleRecords.volumeCopy(Storage.LOCAL);
 
   final World world = new World().nodes("n1", "n2", "n3");
   private final SortedMap<String, SortedMap<String, VolumeCopy>> disks = new TreeMap<>();
@@ -91,7 +92,7 @@ final class DataWorld {
   }
 
   static VolumeCopy marked(String id, long generation) {
-    return new VolumeCopy(Storage.LOCAL, Optional.of(new Marker(id, generation)));
+    return SampleRecords.volumeCopy(Storage.LOCAL, Optional.of(new Marker(id, generation)));
   }
 
   SortedMap<String, VolumeCopy> disk(String node) {
@@ -210,8 +211,7 @@ final class DataWorld {
           .filter(task -> task.state() == TaskState.RUNNING)
           .flatMap(task -> facts().mounts(task).stream())
           .forEach(user ->
-              disk.putIfAbsent(
-                  user.volume(), new VolumeCopy(user.use().storage(), Optional.empty())));
+              disk.putIfAbsent(user.volume(), SampleRecords.volumeCopy(user.use().storage())));
       if (VolumeFacts.canReport(node)) {
         for (var claim : NodeOrders.claims(world.state(), node.id())) {
           disk.computeIfPresent(

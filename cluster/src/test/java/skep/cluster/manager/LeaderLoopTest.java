@@ -118,7 +118,7 @@ final class LeaderLoopTest {
     var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
     var spec = SampleSwarm.service("-", "shop_web", replicas).spec().withLabels(labels);
     var request = SampleDeploys.of("shop", List.of(), List.of(), List.of(), List.of(spec), false);
-    var response = leader.submit(requestId, request, Optional.of(new Author("root", "", "n1")));
+    var response = leader.submit(requestId, request, Optional.of(Author.of("root", "", "n1")));
     world.runFor(MOMENT);
     return ModelJson.read(StackChanges.class, response.join()).deployment().orElseThrow();
   }

@@ -22,6 +22,7 @@ import skep.model.ClusterObject.Version;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
+import skep.model.NodeDescriptionBuilder;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -408,8 +409,12 @@ class LeaderPassTest {
 
     leader.nodeDescribed(
         "n1",
-        new NodeDescription(
-            "bad", unknown.platform(), unknown.resources(), unknown.engine(), Optional.empty()));
+        NodeDescriptionBuilder.builder()
+            .hostname("bad")
+            .platform(unknown.platform())
+            .resources(unknown.resources())
+            .engine(unknown.engine())
+            .build());
     leader.nodeSeen("n1", NodeState.DOWN, "heartbeat failure", "");
     var request = leader.submit("r1", create("web", 1));
     settle();

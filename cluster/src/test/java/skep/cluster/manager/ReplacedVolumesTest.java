@@ -61,7 +61,15 @@ class ReplacedVolumesTest {
     var location = new OriginLocation("", "", "n2", "/srv");
     var files = new FileSelection(List.of(), List.of(), List.of());
     world.put(
-        new StackOrigin("app", Version.NONE, Instant.EPOCH, location, files, Optional.empty())
+        new StackOrigin(
+                "app",
+                Version.NONE,
+                Instant.EPOCH,
+                location,
+                files,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())
             .withInPlace(site));
   }
 
@@ -85,7 +93,7 @@ class ReplacedVolumesTest {
   private void byHand(ManualPhase phase, String... exit) {
     var task = swarm.live("app_db").getFirst();
     var manual = new ManualState(phase, world.now(), 0, "", Stream.of(exit).findFirst());
-    var container = new ContainerStatus("c", 0, 0).withManual(Optional.of(manual));
+    var container = ContainerStatus.of("c", 0, 0).withManual(Optional.of(manual));
     world.put(task.withStatus(task.status().withContainerStatus(Optional.of(container))));
   }
 
@@ -106,7 +114,9 @@ class ReplacedVolumesTest {
         case "rm" -> disk.remove("data");
         case "create" -> disk.put("data", DataWorld.UNMARKED);
         case "untar" -> disk.put("data", DataWorld.marked("of-another-swarm", 7));
-        case "unmount" -> disk.put("data", new VolumeCopy(Storage.LOCAL, Optional.empty(), true));
+        case "unmount" ->
+            disk.put(
+                "data", new VolumeCopy(Storage.LOCAL, Optional.empty(), true, List.of(), false));
         case "lose-root" -> {
           disk.remove("data");
           swarm.engineIds.put("n2", "second");

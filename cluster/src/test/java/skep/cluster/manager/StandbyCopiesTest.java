@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.api.view.VolumeView;
 import skep.core.requests.ControlRequest;
 import skep.core.volumes.CopyJobs;
-import skep.model.BackupResult;
+import skep.model.BackupResultBuilder;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.Feature;
@@ -83,7 +83,13 @@ class StandbyCopiesTest {
     List<VolumeInfo> volumes = new VolumeView(state).all();
     var reports =
         new SwarmReports(
-            List.of(), List.of(), List.of(), List.of(), new SwarmData(volumes, List.of()));
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            new SwarmData(volumes, List.of(), List.of()),
+            List.of(),
+            Optional.empty());
     return ProblemList.of(List.of(), state.nodes().values(), List.of(), reports, swarm.world.now())
         .stream()
         .map(problem -> problem.text() + (problem.isError() ? ". " + problem.advice().text() : ""))
@@ -198,8 +204,15 @@ class StandbyCopiesTest {
     start();
     var taken = Optional.of(swarm.world.now().plus(Duration.ofMinutes(1)));
     var last =
-        new BackupResult(
-            "run", "s3:store/shop", "n2", List.of("data"), taken, "1a2b", 9, false, "");
+        BackupResultBuilder.builder()
+            .runId("run")
+            .destination("s3:store/shop")
+            .node("n2")
+            .volumes(List.of("data"))
+            .takenAt(taken)
+            .snapshot("1a2b")
+            .sizeBytes(9)
+            .build();
     swarm.world.put(VolumeBackup.of("data").withLastBackup(Optional.of(last)));
     swarm.set("n2", NodeState.DOWN);
     after(Duration.ofHours(3));

@@ -52,7 +52,7 @@ final class TemplateChangesTest {
   private void reportImage(String id, String digest) {
     var task = world.state().task(id).orElseThrow();
     var image = new TaskImage("sha256:1d", List.of(digest), "");
-    var container = new ContainerStatus("c", 1, 0, Optional.of(image));
+    var container = ContainerStatus.of("c", 1, 0).withImage(Optional.of(image));
     world.put(task.withStatus(task.status().withContainerStatus(Optional.of(container))));
   }
 

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.SampleDeploys;
 import skep.core.volumes.TieWarnings;
@@ -33,7 +34,6 @@ import skep.model.SharedNetwork;
 import skep.model.SoftMemoryLimit;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.TaskSpec.NetworkTarget;
 import skep.model.TaskSpec.RestartCondition;
 import skep.model.TaskSpec.RestartPolicy;
 import skep.text.Value;
@@ -55,7 +55,7 @@ class TiedServicesTest {
   }
 
   private static ServiceSpec in(String network, ServiceSpec spec) {
-    var target = new NetworkTarget(network, List.of(), new TreeMap<>());
+    var target = SampleRecords.networkTarget(network);
     return spec.withTaskTemplate(spec.taskTemplate().withNetworks(List.of(target)));
   }
 

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.core.SampleRecords;
 import skep.core.orchestrator.AwaitedPorts;
 import skep.model.ComposeLabels;
 import skep.model.RolloutLabels;
 import skep.model.ServiceSpec;
 import skep.model.SharedNetwork;
 import skep.model.TaskProbe;
-import skep.model.TaskSpec.NetworkTarget;
 
 /// What a deployment by `skep up` says about the order of updates, and does with a failed one.
 final class UpdatePlanTest {
@@ -68,7 +68,7 @@ final class UpdatePlanTest {
                 template
                     .containerSpec()
                     .withLabels(new TreeMap<>(Map.of(SharedNetwork.LABEL, "web"))))
-            .withNetworks(List.of(new NetworkTarget("none", List.of(), new TreeMap<>())));
+            .withNetworks(List.of(SampleRecords.networkTarget("none")));
     var app =
         labelled(DataWorld.spec("app", 2).withTaskTemplate(joined), ComposeLabels.MARK, "true");
     data.deploy(web, db, app);

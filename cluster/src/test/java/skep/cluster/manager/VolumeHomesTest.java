@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.core.SampleRecords;
 import skep.core.orchestrator.Dirty;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlException;
@@ -29,7 +30,6 @@ import skep.core.volumes.VolumeWarnings;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
-import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PortConfig;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
@@ -158,7 +158,7 @@ class VolumeHomesTest {
   @Test
   void a_shared_volume_that_is_known_by_name_only_stays_on_the_nodes_that_define_it() {
     for (var node : List.of("n2", "n3")) {
-      swarm.disk(node).put("data", new VolumeCopy(Storage.SHARED, Optional.empty()));
+      swarm.disk(node).put("data", SampleRecords.volumeCopy(Storage.SHARED));
     }
     swarm.deploy(DB);
     swarm.set("n2", NodeState.DOWN);
@@ -439,7 +439,7 @@ class VolumeHomesTest {
                     new UpdateConfig(
                         1, Optional.empty(), "pause", Optional.empty(), 0, "start-first")));
     var template = app.taskTemplate();
-    var port = new PortConfig("", "tcp", 80, 80, "host", Optional.empty());
+    var port = new PortConfig("", "tcp", 80, 80, "host", Optional.empty(), List.of());
     var threeCpus =
         new ResourceRequirements(ResourceLimits.NONE, new ResourceLimits(3_000_000_000L, 0, 0));
     var response =
@@ -467,7 +467,7 @@ class VolumeHomesTest {
 
   @Test
   void a_local_volume_with_the_name_of_a_shared_one_holds_the_task_until_it_is_deleted() {
-    swarm.disk("n2").put("data", new VolumeCopy(Storage.SHARED, Optional.empty()));
+    swarm.disk("n2").put("data", SampleRecords.volumeCopy(Storage.SHARED));
     swarm.deploy(DB);
 
     swarm.disk("n1").put("data", UNMARKED);

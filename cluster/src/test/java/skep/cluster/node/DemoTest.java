@@ -345,7 +345,7 @@ final class DemoTest {
   }
 
   private static void assertRefused(Path socket, String manager, String token, String text) {
-    var request = new JoinRequest("", "127.0.0.1", List.of(manager), token, Optional.empty());
+    var request = new JoinRequest("", "127.0.0.1", List.of(manager), token, Optional.empty(), "");
     assertThatExceptionOfType(ApiException.class)
         .isThrownBy(() ->
             ApiClient.unix(socket)

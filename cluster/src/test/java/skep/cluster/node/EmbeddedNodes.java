@@ -2,7 +2,6 @@ package skep.cluster.node;
 
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -11,6 +10,7 @@ import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.node.state.NodeSettings;
+import skep.core.SampleRecords;
 
 /// Nodes with the embedded engine and no ingress.
 final class EmbeddedNodes {
@@ -27,7 +27,7 @@ final class EmbeddedNodes {
   }
 
   static InitRequest init(String address) {
-    return new InitRequest(address, address, false, false, Optional.empty(), Optional.empty());
+    return SampleRecords.initRequest(address);
   }
 
   /// Closes all at once, because a manager that closes waits 2 s for the other nodes' connections.

@@ -32,7 +32,6 @@ import skep.base.Directories;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.TransferRequest;
 import skep.cluster.agent.Ingress;
@@ -58,6 +57,7 @@ import skep.cluster.seal.DataKeys;
 import skep.cluster.seal.KeyFile;
 import skep.cluster.seal.UnlockKey;
 import skep.cluster.transfer.Transfers;
+import skep.core.SampleRecords;
 import skep.core.store.ClusterState;
 import skep.ingress.pem.CaException;
 import skep.model.Cluster;
@@ -292,8 +292,7 @@ final class KeysInSwarmTest {
   @Test
   void what_a_recovery_kept_is_locked_and_stays_so_after_leaving() throws Exception {
     form(ClusterSpec.defaults(), false);
-    var again =
-        new InitRequest(address(1), address(1), true, false, Optional.empty(), Optional.empty());
+    var again = SampleRecords.initRequest(address(1), true, false, Optional.empty());
     daemon(1).node().init(again).get(LIMIT_SECONDS, TimeUnit.SECONDS);
     update(cluster().spec().withEncryption(new EncryptionConfig(true)), "");
     awaitNewKey(1);
@@ -532,9 +531,7 @@ final class KeysInSwarmTest {
 
   private void form(ClusterSpec spec, boolean isLocked) throws Exception {
     start(1);
-    var request =
-        new InitRequest(
-            address(1), address(1), false, isLocked, Optional.empty(), Optional.of(spec));
+    var request = SampleRecords.initRequest(address(1), false, isLocked, Optional.of(spec));
     daemon(1).node().init(request).get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
@@ -547,7 +544,7 @@ final class KeysInSwarmTest {
 
   private JoinRequest joining(int number, String token) {
     return new JoinRequest(
-        address(number), address(number), List.of(address(1)), token, Optional.empty());
+        address(number), address(number), List.of(address(1)), token, Optional.empty(), "");
   }
 
   private void assertJoinRefused(int number, String token, String why) {

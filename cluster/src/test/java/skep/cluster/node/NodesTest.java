@@ -22,6 +22,7 @@ import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.node.state.NodeSettings;
 import skep.cluster.overlay.Overlay;
+import skep.core.SampleRecords;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
@@ -90,13 +91,12 @@ abstract class NodesTest {
     var own = address(name);
     daemon(name)
         .node()
-        .join(new JoinRequest(own, own, List.of(address("m1")), token, Optional.empty()))
+        .join(new JoinRequest(own, own, List.of(address("m1")), token, Optional.empty(), ""))
         .get(LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
   InitRequest init(String name, boolean force) {
-    return new InitRequest(
-        address(name), address(name), force, false, Optional.empty(), Optional.empty());
+    return SampleRecords.initRequest(address(name), force, false, Optional.empty());
   }
 
   JoinTokens tokens() {

@@ -46,7 +46,7 @@ class SlowJoinTest {
 
       try (var second = new Daemon(slow)) {
         var own = Demo.address();
-        var request = new JoinRequest(own, own, List.of(address), token, Optional.empty());
+        var request = new JoinRequest(own, own, List.of(address), token, Optional.empty(), "");
         second.node().join(request).join();
 
         assertThat(second.node().manager().orElseThrow().group().quorum().voters()).isEqualTo(2);
@@ -63,7 +63,7 @@ class SlowJoinTest {
       var leader = first.node().manager().orElseThrow();
       var token = leader.state().cluster().orElseThrow().joinTokens().orElseThrow().worker();
       var own = Demo.address();
-      var request = new JoinRequest(own, own, List.of(address), token, Optional.empty());
+      var request = new JoinRequest(own, own, List.of(address), token, Optional.empty(), "");
       var hosts = new ArrayList<String>();
       for (var host : List.of("w1", "w2")) {
         // The host never stores this response, as after a power cut.

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.client.ApiException;
-import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.node.state.EpochFile;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlException;
 import skep.model.Backup;
 import skep.model.Cluster;
@@ -45,9 +45,7 @@ final class WaysOutTest extends NodesTest {
     var spec =
         ClusterSpec.defaults()
             .withDispatcher(new DispatcherConfig(Optional.of(Duration.ofMillis(400))));
-    var request =
-        new InitRequest(
-            address("m1"), address("m1"), false, false, Optional.empty(), Optional.of(spec));
+    var request = SampleRecords.initRequest(address("m1"), false, false, Optional.of(spec));
     daemon("m1").node().init(request).get(LIMIT_SECONDS, TimeUnit.SECONDS);
     join("m2", tokens().manager());
     join("w1", tokens().worker());
@@ -196,7 +194,8 @@ final class WaysOutTest extends NodesTest {
                 address("n2"),
                 List.of(address("n1")),
                 tokens.manager(),
-                Optional.empty()))
+                Optional.empty(),
+                ""))
         .get(LIMIT_SECONDS, TimeUnit.SECONDS);
     assertThat(EpochFile.open(directory("n2")).newest().number()).isEqualTo(2);
   }

@@ -179,7 +179,7 @@ class RaftAccessTest {
         Stream.of(members)
             .map(id ->
                 new GroupView.Member(
-                    id, true, true, Optional.empty(), Optional.empty(), Optional.empty()))
+                    id, true, true, Optional.empty(), Optional.empty(), Optional.empty(), false))
             .toList(),
         Optional.empty());
   }

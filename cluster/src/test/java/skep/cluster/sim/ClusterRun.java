@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.agent.AgentSession.SessionState;
 import skep.cluster.engine.TaskContainer;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Batch;
@@ -34,13 +35,12 @@ import skep.model.Node.NodeState;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceMode;
-import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.ServiceSpecBuilder;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
-import skep.model.TaskSpec.NetworkTarget;
 
 /// One seeded run: a swarm, users, a nemesis; then everything heals and the swarm must converge.
 final class ClusterRun {
@@ -286,8 +286,7 @@ final class ClusterRun {
     }
     return networks.isEmpty() || random.nextBoolean()
         ? template
-        : template.withNetworks(
-            List.of(new NetworkTarget(networks.iterator().next(), List.of(), new TreeMap<>())));
+        : template.withNetworks(List.of(SampleRecords.networkTarget(networks.iterator().next())));
   }
 
   private void create() {
@@ -299,14 +298,13 @@ final class ClusterRun {
     var name = "s" + ++requests;
     long replicas = random.nextInt(6);
     var spec =
-        new ServiceSpec(
-            name,
-            new TreeMap<>(),
-            template(image),
-            ServiceMode.replicated(replicas),
-            updateConfig(),
-            Optional.empty(),
-            random.nextBoolean() ? EndpointSpec.NONE : PUBLISHED);
+        ServiceSpecBuilder.builder()
+            .name(name)
+            .taskTemplate(template(image))
+            .mode(ServiceMode.replicated(replicas))
+            .updateConfig(updateConfig())
+            .endpointSpec(random.nextBoolean() ? EndpointSpec.NONE : PUBLISHED)
+            .build();
     ask(
         "create " + name,
         new ControlRequest.CreateService(spec),

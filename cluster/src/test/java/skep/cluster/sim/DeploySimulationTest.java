@@ -27,6 +27,7 @@ import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.ServiceSpecBuilder;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
@@ -188,16 +189,17 @@ class DeploySimulationTest {
       boolean isWeb = name.equals("web");
       var port = PortConfig.of("tcp", 80, isWeb ? 8080 : 8081, isWeb ? "ingress" : "host");
       var action = List.of("pause", "pause", "rollback", "continue").get(random.nextInt(4));
-      return new ServiceSpec(
-          name,
-          labels,
-          TaskSpec.of(ContainerSpec.ofImage(image)).withForceUpdate(++requests),
-          ServiceMode.replicated(isWeb ? replicas : 1),
-          Optional.of(
-              new UpdateConfig(
-                  random.nextInt(3), Optional.empty(), action, Optional.empty(), 0, "")),
-          Optional.empty(),
-          new EndpointSpec("vip", List.of(port)));
+      return ServiceSpecBuilder.builder()
+          .name(name)
+          .labels(labels)
+          .taskTemplate(TaskSpec.of(ContainerSpec.ofImage(image)).withForceUpdate(++requests))
+          .mode(ServiceMode.replicated(isWeb ? replicas : 1))
+          .updateConfig(
+              Optional.of(
+                  new UpdateConfig(
+                      random.nextInt(3), Optional.empty(), action, Optional.empty(), 0, "")))
+          .endpointSpec(new EndpointSpec("vip", List.of(port)))
+          .build();
     }
 
     private void deploy(String name, String image) {

@@ -52,7 +52,7 @@ class LocalRestartsTest {
 
   private void ask(ControlRequest request) {
     var leader = host(cluster.group().leader().orElseThrow()).manager().orElseThrow();
-    var author = Optional.of(new Author("root", "", "h1"));
+    var author = Optional.of(Author.of("root", "", "h1"));
     var response = leader.leader().submit("request " + ++requests, request, author);
     assertThat(world.runUntil(response::isDone, ofSeconds(5))).isTrue();
     response.join();

@@ -33,8 +33,7 @@ import skep.core.requests.NewEpoch;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
-import skep.model.ClusterObject.Version;
-import skep.model.ClusterSpec;
+import skep.model.ClusterBuilder;
 import skep.model.Epoch;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -43,6 +42,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.RootKey;
 
@@ -161,15 +161,7 @@ final class SimCluster {
   }
 
   private static Cluster firstCluster(Instant now) {
-    return new Cluster(
-        "cluster",
-        Version.NONE,
-        now,
-        now,
-        ClusterSpec.defaults(),
-        Optional.empty(),
-        false,
-        Optional.empty());
+    return ClusterBuilder.builder().id("cluster").createdAt(now).updatedAt(now).build();
   }
 
   void runAgents(Agents given) {
@@ -299,17 +291,18 @@ final class SimCluster {
             new TreeMap<>(),
             host.isManager ? NodeRole.MANAGER : NodeRole.WORKER,
             Availability.ACTIVE);
-    return new Node(
-        nodeId(host.name),
-        Version.NONE,
-        world.now(),
-        world.now(),
-        spec,
-        description,
-        status,
-        host.isManager
-            ? Optional.of(ManagerStatus.of(host.name, host.name, host.name))
-            : Optional.empty());
+    return NodeBuilder.builder()
+        .id(nodeId(host.name))
+        .createdAt(world.now())
+        .updatedAt(world.now())
+        .spec(spec)
+        .description(description)
+        .status(status)
+        .managerStatus(
+            host.isManager
+                ? Optional.of(ManagerStatus.of(host.name, host.name, host.name))
+                : Optional.empty())
+        .build();
   }
 
   /// One machine: its engine lives as long as the machine, its daemon dies and starts again.

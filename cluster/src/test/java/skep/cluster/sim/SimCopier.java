@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import skep.cluster.agent.CopyWorker;
+import skep.core.SampleRecords;
 import skep.core.volumes.RoundRules;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
@@ -162,7 +163,7 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
     for (var name : job.volumes().keySet()) {
       read.put(name, host.content.getOrDefault(name, 0L));
       if (job.action() == CopyAction.INSTALL && host.copyStore.containsKey(job.copy().id())) {
-        host.engine.disk.put(name, new VolumeCopy(Storage.LOCAL, Optional.empty()));
+        host.engine.disk.put(name, SampleRecords.volumeCopy(Storage.LOCAL));
         host.content.remove(name);
       }
     }

@@ -29,6 +29,7 @@ import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.EngineOutage;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeDescriptionBuilder;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PortConfig;
 import skep.model.Task;
@@ -202,12 +203,12 @@ final class SimEngine implements Engine {
     return answer(
         20,
         () ->
-            new NodeDescription(
-                    host,
-                    new Platform("x86_64", "linux"),
-                    new Resources(4_000_000_000L, 8L << 30),
-                    new EngineDescription("sim", new TreeMap<>(), List.of()),
-                    Optional.empty())
+            NodeDescriptionBuilder.builder()
+                .hostname(host)
+                .platform(new Platform("x86_64", "linux"))
+                .resources(new Resources(4_000_000_000L, 8L << 30))
+                .engine(new EngineDescription("sim", new TreeMap<>(), List.of()))
+                .build()
                 .withFullDisk(isDiskFull ? Optional.of("/var/lib/docker") : Optional.empty()));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.client.PushedImages.ImageUse;
@@ -37,7 +38,9 @@ class LostImagesTest {
             List.of(),
             List.of(),
             List.of(),
-            new SwarmData(List.of(), List.of(), List.of(use)));
+            new SwarmData(List.of(), List.of(), List.of(use)),
+            List.of(),
+            Optional.empty());
     return ProblemList.of(List.of(), nodes, List.of(), reports, Instant.EPOCH).stream()
         .flatMap(problem -> Stream.concat(Stream.of(problem), problem.effects().stream()))
         .filter(problem -> problem.subject() == Problem.Subject.IMAGE)

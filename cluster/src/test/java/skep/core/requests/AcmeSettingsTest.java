@@ -89,7 +89,7 @@ class AcmeSettingsTest {
 
   private Cluster update(String url, String keyId, String key) {
     var cluster = draft.state().cluster().orElseThrow();
-    var acme = new AcmeConfig("", url, "", Optional.of(new ExternalAccount(keyId, key)));
+    var acme = new AcmeConfig("", url, "", Optional.of(new ExternalAccount(keyId, key)), false);
     var updated =
         new ClusterTrust(draft, SampleSwarm.T)
             .updated(cluster, cluster.spec().withAcme(Optional.of(acme)), ClusterSecrets.NONE);

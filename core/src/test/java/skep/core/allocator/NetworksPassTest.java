@@ -122,7 +122,10 @@ class NetworksPassTest {
                 .contains("no encrypted networks (install wireguard-tools) on 2 nodes"));
 
     var node = world.state().node("n2").orElseThrow();
-    var able = Optional.of(new NodeDescription.DataPath("", 1500, "key2="));
+    var able =
+        Optional.of(
+            new NodeDescription.DataPath(
+                "", 1500, "key2=", List.of(), false, false, Optional.empty()));
     world.put(node.withDescription(node.description().withDataPath(able)));
     world.settle();
 

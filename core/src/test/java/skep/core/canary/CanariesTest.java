@@ -60,8 +60,8 @@ import skep.model.Trial;
 
 /// What a canary does to a deployment, to the tasks and to the tables.
 final class CanariesTest {
-  private static final CanaryCounts BAD = new CanaryCounts(12, 6, 100, 0);
-  private static final CanaryCounts GOOD = new CanaryCounts(100, 1, 900, 7);
+  private static final CanaryCounts BAD = new CanaryCounts(12, 6, 100, 0, Optional.empty());
+  private static final CanaryCounts GOOD = new CanaryCounts(100, 1, 900, 7, Optional.empty());
 
   private final World world = new World().nodes("n1", "n2");
   private Duration urlTimeout = Duration.ZERO;
@@ -244,14 +244,14 @@ final class CanariesTest {
   @CsvSource({"100, the canary answered 99 of 100", "3, the canary answered 2 of 3"})
   void after_its_time_the_rollout_goes_on(long requests, String outcome) {
     var changes = canary();
-    count(new CanaryCounts(requests, 1, 9 * requests, 0));
+    count(new CanaryCounts(requests, 1, 9 * requests, 0, Optional.empty()));
     after(200);
     assertThat(images("web")).containsExactly("web:1", "web:1", "web:2");
 
     after(100);
     assertThat(images("web")).as("nobody has looked").containsExactly("web:1", "web:1", "web:2");
 
-    count(new CanaryCounts(requests, 1, 9 * requests, 0));
+    count(new CanaryCounts(requests, 1, 9 * requests, 0, Optional.empty()));
     after(30);
 
     assertThat(of(changes).isUnjudged()).isEqualTo(requests == 3);
@@ -265,7 +265,7 @@ final class CanariesTest {
   void the_partial_counts_of_a_new_leader_do_not_replace_the_stored_ones() {
     var changes = canary();
     count(GOOD);
-    count(new CanaryCounts(1, 0, 9, 0));
+    count(new CanaryCounts(1, 0, 9, 0, Optional.empty()));
 
     assertThat(rollout(changes).canary().orElseThrow().counts()).isEqualTo(GOOD);
   }
@@ -557,7 +557,9 @@ final class CanariesTest {
           return spec.withTaskTemplate(spec.taskTemplate().withContainerSpec(container));
         };
 
-    var changes = compared(version.apply(1), version.apply(2), new CanaryCounts(30, 15, 60, 0));
+    var changes =
+        compared(
+            version.apply(1), version.apply(2), new CanaryCounts(30, 15, 60, 0, Optional.empty()));
     after(60);
 
     assertThat(of(changes).verdict()).isEqualTo(verdict);
@@ -583,7 +585,7 @@ final class CanariesTest {
                   .withMounts(ModelJson.readList(Mount.class, mounts.getBytes(UTF_8)));
           return spec.withTaskTemplate(spec.taskTemplate().withContainerSpec(container));
         };
-    compared(version.apply(1), version.apply(2), new CanaryCounts(30, 15, 60, 0));
+    compared(version.apply(1), version.apply(2), new CanaryCounts(30, 15, 60, 0, Optional.empty()));
     after(60);
 
     switch (command) {
@@ -608,7 +610,8 @@ final class CanariesTest {
       long requests, long failed, boolean stays, boolean isUnjudged) {
     mode = ServiceMode.replicated(1);
 
-    var changes = compared(web(1), web(2), new CanaryCounts(requests, failed, requests, 0));
+    var changes =
+        compared(web(1), web(2), new CanaryCounts(requests, failed, requests, 0, Optional.empty()));
     after(20);
     assertThat(images("web").contains("web:1")).isEqualTo(stays);
     after(30);

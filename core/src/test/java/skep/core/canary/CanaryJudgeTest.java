@@ -30,7 +30,7 @@ final class CanaryJudgeTest {
   })
   void only_a_clear_difference_fails_it(
       String name, long requests, long failed, long old, long oldFailed, boolean fails) {
-    var counts = new CanaryCounts(requests, failed, old, oldFailed);
+    var counts = new CanaryCounts(requests, failed, old, oldFailed, Optional.empty());
     int percent = (int) (100 * requests / (requests + old));
     assertThat(CanaryJudge.fails(counts.visitors(Math.max(1, percent)))).as(name).isEqualTo(fails);
   }
@@ -45,7 +45,8 @@ final class CanaryJudgeTest {
     "50, 22, 22, PASSED"
   })
   void few_visitors_teach_nothing(int percent, long requests, long old, CanaryOutcome outcome) {
-    assertThat(CanaryJudge.outcome(new CanaryCounts(requests, 0, old, 0), percent))
+    assertThat(
+            CanaryJudge.outcome(new CanaryCounts(requests, 0, old, 0, Optional.empty()), percent))
         .isEqualTo(outcome);
   }
 
@@ -98,7 +99,7 @@ final class CanaryJudgeTest {
   @ParameterizedTest
   @CsvSource({"2, 0", "3, 3", "3, 2", "30, 30"})
   void few_or_equal_failures_cause_no_wait(long failed, long oldFailed) {
-    var counts = new CanaryCounts(50, failed, 50, oldFailed);
+    var counts = new CanaryCounts(50, failed, 50, oldFailed, Optional.empty());
     assertThat(CanaryJudge.isDoubtful(counts.visitors(50))).isFalse();
   }
 

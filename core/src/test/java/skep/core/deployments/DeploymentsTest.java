@@ -123,7 +123,12 @@ final class DeploymentsTest {
     world.state().services().values().forEach(each -> read.put(each.name(), each.version()));
     var change =
         new ProjectChange(
-            Optional.empty(), read, new TreeMap<>(Map.of("A", "1")), List.of(), List.of());
+            Optional.empty(),
+            read,
+            new TreeMap<>(Map.of("A", "1")),
+            List.of(),
+            List.of(),
+            new TreeMap<>());
     var spec = service(name).spec();
     var container = spec.taskTemplate().containerSpec().withEnv(List.of("A=1"));
     up(

@@ -70,7 +70,8 @@ class EpochRuleTest {
 
   private static GroupView.Member member(String id) {
     var heard = Optional.of(id.equals("present") ? Duration.ZERO : Duration.ofHours(1));
-    return new GroupView.Member(id, !id.equals("learner"), true, heard, heard, Optional.of(0L));
+    return new GroupView.Member(
+        id, !id.equals("learner"), true, heard, heard, Optional.of(0L), false);
   }
 
   private static ClusterState state() {

@@ -9,9 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.SampleGroup;
 import skep.core.reconcile.World;
+import skep.model.HomeBuilder;
 import skep.model.KeptWrites;
 import skep.model.Volume;
-import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 
@@ -79,15 +79,13 @@ final class OldSideWritesTest {
 
   private void createVolume(String name) {
     var home =
-        new Home(
-            "n1",
-            "n1",
-            new Marker(name, 1),
-            HomeState.EXISTING,
-            List.of(),
-            false,
-            false,
-            world.now());
+        HomeBuilder.builder()
+            .nodeId("n1")
+            .nodeName("n1")
+            .marker(new Marker(name, 1))
+            .state(HomeState.EXISTING)
+            .since(world.now())
+            .build();
     world.put(Volume.named(name, world.now()).withHomes(List.of(home)));
   }
 }

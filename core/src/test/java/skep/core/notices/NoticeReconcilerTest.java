@@ -105,7 +105,7 @@ class NoticeReconcilerTest {
             .id("shop.1")
             .stack("shop")
             .revision(3)
-            .source(new RevisionSource("1a2b3c4d5e", false, "Ann", false))
+            .source(new RevisionSource("1a2b3c4d5e", false, "Ann", false, Optional.empty()))
             .startedAt(world.now())
             .cause(DeploymentCause.FILES)
             .verdict(DeploymentVerdict.RUNNING)
@@ -242,7 +242,14 @@ class NoticeReconcilerTest {
             .toList();
     var routes = List.of(failingRoute("front"), failingRoute("other"));
     var reports =
-        new SwarmReports(List.of(), List.of(), routes, List.of(), SwarmReports.NONE.data());
+        new SwarmReports(
+            List.of(),
+            List.of(),
+            routes,
+            List.of(),
+            SwarmReports.NONE.data(),
+            List.of(),
+            Optional.empty());
 
     assertThat(ProblemList.of(services, nodes, List.of(), reports, world.now()))
         .extracting(problem -> problem.text())
@@ -266,7 +273,10 @@ class NoticeReconcilerTest {
         0,
         0,
         List.of(),
-        List.of());
+        List.of(),
+        "",
+        Optional.empty(),
+        false);
   }
 
   @Test

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.core.SampleRecords;
 import skep.core.orchestrator.AwaitedPorts;
 import skep.core.orchestrator.LostContact;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.routing.IngressRouter;
 import skep.core.volumes.VolumeFacts;
-import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
@@ -76,7 +76,7 @@ final class HandoverTest {
     world.service(spec("web", replicas, container, task, rest)).settle();
     var copies = new TreeMap<String, VolumeCopy>();
     for (var home : new VolumeFacts(world.state()).homes("d")) {
-      copies.put("d", new VolumeCopy(Storage.LOCAL, Optional.of(home.marker())));
+      copies.put("d", SampleRecords.volumeCopy(Storage.LOCAL, Optional.of(home.marker())));
     }
     world.put(volumes(copies));
     world.run();
@@ -84,7 +84,7 @@ final class HandoverTest {
   }
 
   private NodeVolumes volumes(SortedMap<String, VolumeCopy> copies) {
-    return new NodeVolumes("n1", Version.NONE, world.now(), copies, false);
+    return SampleRecords.nodeVolumes("n1", world.now(), copies);
   }
 
   private Service web() {

@@ -54,7 +54,7 @@ class HostnamesTest {
         var id = Hashes.sha256Hex(task.id());
         var given = TaskHostnames.applied(world.state(), task).spec().containerSpec().hostname();
         containers.put(task.id(), given.isEmpty() ? id.substring(0, 12) : given);
-        var container = Optional.of(new ContainerStatus(id, 1, 0));
+        var container = Optional.of(ContainerStatus.of(id, 1, 0));
         world.put(task.withStatus(task.status().withContainerStatus(container)));
       }
       names.put(TaskHostnames.slot(task), containers.getOrDefault(task.id(), ""));

@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleRecords;
 import skep.core.volumes.UsedTrees;
-import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec.Mount;
-import skep.model.NodeVolumes;
 import skep.model.ProjectMount;
 import skep.model.ProjectMount.Content;
 import skep.model.ServiceMode;
@@ -49,7 +48,7 @@ final class ProjectMountsTest {
   }
 
   private void createContainers() {
-    var container = Optional.of(new ContainerStatus("c", 1, 0));
+    var container = Optional.of(ContainerStatus.of("c", 1, 0));
     tasks().forEach(t -> world.put(t.withStatus(t.status().withContainerStatus(container))));
   }
 
@@ -121,7 +120,7 @@ final class ProjectMountsTest {
     var mount = new Mount("volume", "host--srv", "/data", false, options, none, none, none);
     for (var node : List.copyOf(world.state().nodes().values())) {
       world.put(node.withDescription(node.description().withLevel(44)));
-      world.put(new NodeVolumes(node.id(), Version.NONE, world.now(), new TreeMap<>(), false));
+      world.put(SampleRecords.nodeVolumes(node.id(), world.now(), new TreeMap<>()));
     }
 
     world.service(mounting(World.spec("web", ServiceMode.replicated(1)), mount)).run();

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.core.SampleRecords;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.StopOrder;
@@ -28,7 +29,6 @@ import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.TaskSpec.NetworkTarget;
 import skep.model.TaskSpec.RestartCondition;
 import skep.model.TaskSpec.RestartPolicy;
 
@@ -207,7 +207,7 @@ final class StopOrderTest {
   @Test
   void no_new_service_gets_the_address_of_one_that_waits() {
     world.network("small", "10.0.2.0/29", false);
-    var targets = List.of(new NetworkTarget("small", List.of(), new TreeMap<>()));
+    var targets = List.of(SampleRecords.networkTarget("small"));
     deploy("worker>db");
     world.template("db", template -> template.withNetworks(targets));
     world.run();

@@ -51,7 +51,7 @@ class UnhealthyTasksTest {
 
   private void check(Task task, boolean passes) {
     var container =
-        new ContainerStatus("c", 1, 0)
+        ContainerStatus.of("c", 1, 0)
             .withUnhealthy(passes ? Optional.empty() : Optional.of("no response"));
     world.put(task.withStatus(task.status().withContainerStatus(Optional.of(container))));
     world.settle();

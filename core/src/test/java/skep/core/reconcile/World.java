@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import skep.core.SampleGroup;
+import skep.core.SampleRecords;
 import skep.core.deployments.DeploymentKeeper;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Handover;
@@ -42,22 +43,22 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
-import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeDescriptionBuilder;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceMode.GlobalMode;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
-import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.ServiceSpecBuilder;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskProbe;
 import skep.model.TaskSpec;
-import skep.model.TaskSpec.NetworkTarget;
 
 /// A cluster without time, network or containers: the test is its users, its agents and its clock.
 /// Checks after every commit that no task moved as it must not. Ids are `t1`, `t2`, ...
@@ -246,22 +247,22 @@ public final class World {
 
   /// Ready, active, without labels, 4 CPUs and 8 GB.
   public static Node node(String id) {
-    return new Node(
-        id,
-        Version.NONE,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        new NodeSpec("", new TreeMap<>(), NodeRole.WORKER, Availability.ACTIVE),
-        new NodeDescription(
-                id,
-                new Platform("x86_64", "linux"),
-                new Resources(4_000_000_000L, 8_000_000_000L),
-                new EngineDescription("", new TreeMap<>(), List.of()),
-                Optional.empty())
-            .withLevel(Feature.LEVEL)
-            .withDataPath(Optional.of(new NodeDescription.DataPath("", 1500, ""))),
-        new NodeStatus(NodeState.READY, "", "10.0.0.1"),
-        Optional.empty());
+    return NodeBuilder.builder()
+        .id(id)
+        .spec(new NodeSpec("", new TreeMap<>(), NodeRole.WORKER, Availability.ACTIVE))
+        .description(
+            NodeDescriptionBuilder.builder()
+                .hostname(id)
+                .platform(new Platform("x86_64", "linux"))
+                .resources(new Resources(4_000_000_000L, 8_000_000_000L))
+                .build()
+                .withLevel(Feature.LEVEL)
+                .withDataPath(
+                    Optional.of(
+                        new NodeDescription.DataPath(
+                            "", 1500, "", List.of(), false, false, Optional.empty()))))
+        .status(new NodeStatus(NodeState.READY, "", "10.0.0.1"))
+        .build();
   }
 
   public World nodes(String... ids) {
@@ -272,18 +273,16 @@ public final class World {
   }
 
   public static ServiceSpec spec(String name, ServiceMode mode) {
-    return new ServiceSpec(
-        name,
-        new TreeMap<>(),
-        TaskSpec.of(ContainerSpec.ofImage(name + ":1")),
-        mode,
-        Optional.empty(),
-        Optional.empty(),
-        EndpointSpec.NONE);
+    return ServiceSpecBuilder.builder()
+        .name(name)
+        .taskTemplate(TaskSpec.of(ContainerSpec.ofImage(name + ":1")))
+        .mode(mode)
+        .build();
   }
 
   public static ServiceMode global() {
-    return new ServiceMode(Optional.empty(), Optional.of(new GlobalMode()));
+    return new ServiceMode(
+        Optional.empty(), Optional.of(new GlobalMode()), Optional.empty(), Optional.empty());
   }
 
   /// A job on every node.
@@ -329,7 +328,7 @@ public final class World {
   /// A service in a network, with an alias there.
   public static ServiceSpec in(String network, String service, int replicas) {
     var spec = spec(service, ServiceMode.replicated(replicas));
-    var target = new NetworkTarget(network, List.of("alias"), new TreeMap<>());
+    var target = SampleRecords.networkTarget(network, "alias");
     return spec.withTaskTemplate(spec.taskTemplate().withNetworks(List.of(target)));
   }
 

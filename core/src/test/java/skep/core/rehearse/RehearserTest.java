@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleRecords;
 import skep.core.reconcile.World;
 import skep.model.BackupResult;
 import skep.model.ClusterObject;
@@ -21,7 +22,6 @@ import skep.model.DiscoveryRole;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
-import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
@@ -187,8 +187,8 @@ class RehearserTest {
     assertThat(swarm.drains("n4")).isEqualTo("DOWN       db: volume pgdata is on n4\n");
     assertThat(swarm.fails("n5")).startsWith("ok");
     var report = new TreeMap<String, VolumeCopy>();
-    report.put("pgdata", new VolumeCopy(Storage.LOCAL, Optional.empty()));
-    world.put(new NodeVolumes("n4", Version.NONE, world.now(), report, false));
+    report.put("pgdata", SampleRecords.volumeCopy(Storage.LOCAL));
+    world.put(SampleRecords.nodeVolumes("n4", world.now(), report));
     world.scale("db", 0);
     world.run();
     assertThat(swarm.fails("n4"))

@@ -7,13 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.core.SampleRecords;
 import skep.core.reconcile.World;
 import skep.core.rehearse.StateCopy.CopyHeader;
-import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.model.NodeVolumes;
 import skep.model.ServiceSpec;
 
 /// A {@link World} of nodes `n1`, `n2`, ... with 8 GB each. Rehearsals get its state as JSON, as
@@ -29,8 +28,7 @@ final class SampleHosts {
   SampleHosts(String prefix, int nodes, int managers) {
     for (int i = 1; i <= nodes; i++) {
       var id = prefix + i;
-      world.put(
-          World.node(id), new NodeVolumes(id, Version.NONE, world.now(), new TreeMap<>(), false));
+      world.put(World.node(id), SampleRecords.nodeVolumes(id, world.now(), new TreeMap<>()));
       if (i <= managers) {
         this.managers.add(id);
       }

@@ -93,7 +93,7 @@ class CapacityCheckTest {
                 draft,
                 own ->
                     new ControlHandler(own, world.now(), () -> "id" + ++ids, SampleGroup.alone()));
-    new ChangeRecorder(before, request.operation(), new Author("ann", "", "n1"), world.now())
+    new ChangeRecorder(before, request.operation(), Author.of("ann", "", "n1"), world.now())
         .record(draft, handled.actions());
     RevisionKeeper.record(before, draft, world.now(), _ -> false);
     world.commit(draft);

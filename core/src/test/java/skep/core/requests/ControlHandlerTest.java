@@ -168,7 +168,9 @@ class ControlHandlerTest {
             NOW,
             new StackOrigin.OriginLocation("h/shop", "", "", ""),
             new StackOrigin.FileSelection(List.of(), List.of(), List.of()),
-            Optional.of(source));
+            Optional.of(source),
+            Optional.empty(),
+            Optional.empty());
     int known = Feature.COMMIT_SUBJECTS.level();
     for (int level : List.of(known - 1, known)) {
       var own = new Draft(ClusterState.EMPTY);
@@ -349,7 +351,9 @@ class ControlHandlerTest {
 
   static Stream<Refused> badRequests() {
     var nodeSpec = StoredObjects.node("n1", NodeRole.WORKER).spec();
-    var global = new ServiceMode(Optional.empty(), Optional.of(new GlobalMode()));
+    var global =
+        new ServiceMode(
+            Optional.empty(), Optional.of(new GlobalMode()), Optional.empty(), Optional.empty());
     return Stream.of(
         refused(
             "a name that is taken",
@@ -827,7 +831,7 @@ class ControlHandlerTest {
   }
 
   private void tunnel(String key, boolean isInKernel, boolean isUp) {
-    var path = new DataPath("", 1500, key, List.of(), isInKernel, isUp);
+    var path = new DataPath("", 1500, key, List.of(), isInKernel, isUp, Optional.empty());
     var description = NodeDescription.ofLevel(Feature.LEVEL).withDataPath(Optional.of(path));
     for (var node : draft.state().nodes().values()) {
       draft.put(node.withDescription(description.withHostname(node.id())));

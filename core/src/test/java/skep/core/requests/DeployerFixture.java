@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import skep.core.SampleGroup;
+import skep.core.SampleRecords;
 import skep.core.access.Caller;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest.CreateFile;
@@ -26,8 +27,6 @@ import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
 import skep.model.Network.NetworkSpec;
 import skep.model.NodeDescription.Platform;
-import skep.model.NodeVolumes;
-import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.Service;
@@ -71,11 +70,11 @@ abstract class DeployerFixture {
 
   @BeforeEach
   void blog() {
-    var copies = Map.of("shop_old", new VolumeCopy(Storage.LOCAL, Optional.empty()));
+    var copies = Map.of("shop_old", SampleRecords.volumeCopy(Storage.LOCAL));
     world.put(
         StoredObjects.cluster(),
         CI,
-        new NodeVolumes("n1", Version.NONE, Instant.EPOCH, new TreeMap<>(copies), false));
+        SampleRecords.nodeVolumes("n1", Instant.EPOCH, new TreeMap<>(copies)));
     ask(ADMIN, new CreateNetwork(network("blog", "blog_net", "")));
     ask(ADMIN, new CreateNetwork(network("", "shared", "")));
     ask(ADMIN, new CreateNetwork(network("", "other", "")));

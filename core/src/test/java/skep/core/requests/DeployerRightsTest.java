@@ -424,7 +424,8 @@ class DeployerRightsTest extends DeployerFixture {
         .forEach(service -> versions.put(service.name(), service.version()));
     var sources = List.of(new ServicesSource(List.of(spec.name()), source));
     var change =
-        new ProjectChange(Optional.empty(), versions, new TreeMap<>(set), List.of(), sources);
+        new ProjectChange(
+            Optional.empty(), versions, new TreeMap<>(set), List.of(), sources, new TreeMap<>());
     return new DeployStack(
         "shop",
         List.of(),

@@ -151,7 +151,12 @@ class InPlaceRulesTest extends DeployerFixture {
     List.of("shop_web", "shop_db").forEach(name -> read.put(name, service(name).version()));
     var change =
         new ProjectChange(
-            Optional.empty(), read, new TreeMap<>(Map.of("A", "1")), List.of(), List.of());
+            Optional.empty(),
+            read,
+            new TreeMap<>(Map.of("A", "1")),
+            List.of(),
+            List.of(),
+            new TreeMap<>());
     var next = web.withTaskTemplate(web.taskTemplate().withImage("app:2"));
 
     ask(ADMIN, request(Optional.of(change), Optional.empty(), false, next));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.core.SampleRecords;
 import skep.core.access.AccessRules;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest.CreateNetwork;
@@ -33,7 +34,6 @@ import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject.Version;
 import skep.model.Node;
 import skep.model.NodeDescription.EngineDescription;
-import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -227,9 +227,9 @@ class LastingRightsTest extends DeployerFixture {
   @Test
   void a_node_reports_the_options_that_no_record_has() {
     ask(ADMIN, label("shop_old", Volume.OWNER_LABEL, "shop"));
-    var copy = new VolumeCopy(Storage.LOCAL, Optional.empty(), true);
+    var copy = new VolumeCopy(Storage.LOCAL, Optional.empty(), true, List.of(), false);
     var copies = VolumeReports.bounded(world.state(), new TreeMap<>(Map.of("shop_old", copy)));
-    world.put(new NodeVolumes("n1", Version.NONE, Instant.EPOCH, copies, false));
+    world.put(SampleRecords.nodeVolumes("n1", Instant.EPOCH, copies));
 
     refused(
         DEPLOYER, deploy(spec("shop_x", mount("'Source':'shop_old'"))), "directory of the host");

@@ -18,7 +18,7 @@ import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
-import skep.model.NodeDescription;
+import skep.model.NodeDescriptionBuilder;
 import skep.model.Service;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
@@ -50,8 +50,13 @@ class LookupTest {
     var like = StoredObjects.node("twin", NodeRole.WORKER).description();
     return StoredObjects.node(id, NodeRole.WORKER)
         .withDescription(
-            new NodeDescription(
-                "twin", like.platform(), like.resources(), like.engine(), like.tlsInfo()));
+            NodeDescriptionBuilder.builder()
+                .hostname("twin")
+                .platform(like.platform())
+                .resources(like.resources())
+                .engine(like.engine())
+                .tlsInfo(like.tlsInfo())
+                .build());
   }
 
   @ParameterizedTest

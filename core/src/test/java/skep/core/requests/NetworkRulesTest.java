@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.SampleGroup;
+import skep.core.SampleRecords;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.overlay.table.OverlayTable.OverlayContainer;
 import skep.core.store.ClusterState;
@@ -28,7 +28,6 @@ import skep.model.NodeDescription.AttachedContainer;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
-import skep.model.TaskSpec.NetworkTarget;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
@@ -65,10 +64,7 @@ class NetworkRulesTest {
 
   private static ServiceSpec web(String... networks) {
     var spec = StoredObjects.spec("web", 1);
-    var targets =
-        Arrays.stream(networks)
-            .map(name -> new NetworkTarget(name, List.of(), new TreeMap<>()))
-            .toList();
+    var targets = Arrays.stream(networks).map(name -> SampleRecords.networkTarget(name)).toList();
     return spec.withTaskTemplate(spec.taskTemplate().withNetworks(targets));
   }
 
@@ -184,7 +180,8 @@ class NetworkRulesTest {
             "0123456789ab", network.id(), List.of("pg", "db"), List.of("10.9.9.9"));
     var node = draft.state().node("n1").orElseThrow();
     var path =
-        new NodeDescription.DataPath("192.0.2.1", 1500, "", List.of(container), false, false);
+        new NodeDescription.DataPath(
+            "192.0.2.1", 1500, "", List.of(container), false, false, Optional.empty());
     draft.put(node.withDescription(node.description().withDataPath(Optional.of(path))));
 
     assertThat(OverlayRouter.table(draft.state()).networks().getFirst().containers())

@@ -48,7 +48,7 @@ class NetworkUnderlayTest {
   }
 
   private static HostRouting routes(String routes) {
-    return new HostRouting(List.of(routes.split(" ")), List.of(), new TreeMap<>());
+    return new HostRouting(List.of(routes.split(" ")), List.of(), new TreeMap<>(), List.of());
   }
 
   private static Node manager(Node node, String address) {
@@ -193,7 +193,9 @@ class NetworkUnderlayTest {
     assertThat(stored().storedMtu()).isEmpty();
 
     world.put(
-        node(1500, new HostRouting(List.of(), List.of(), new TreeMap<>(Map.of("app", 1370)))));
+        node(
+            1500,
+            new HostRouting(List.of(), List.of(), new TreeMap<>(Map.of("app", 1370)), List.of())));
 
     assertThat(stored().storedMtu()).contains(1370);
     assertThat(stored().ipam().configs()).isEqualTo(subnets);
@@ -254,7 +256,7 @@ class NetworkUnderlayTest {
   @Test
   void only_addresses_get_from_a_report_into_the_rules_of_other_nodes() {
     var sources = List.of("10.9.0.2", "0.0.0.0/0", "} accept", "10.0.0.1");
-    world.put(node(1500, new HostRouting(List.of(), sources, new TreeMap<>())));
+    world.put(node(1500, new HostRouting(List.of(), sources, new TreeMap<>(), List.of())));
 
     assertThat(OverlayRouter.nodes(world.state()).getLast().sources()).containsExactly("10.9.0.2");
   }

@@ -13,14 +13,13 @@ import skep.core.requests.ControlRequest.CreateFile;
 import skep.core.requests.ControlRequest.Remove;
 import skep.model.Canary;
 import skep.model.CanaryRule;
-import skep.model.ClusterObject.Version;
 import skep.model.DeployHold;
 import skep.model.Network;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.Service.UpdateStatus;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.Secret;
-import skep.model.Trial;
+import skep.model.TrialBuilder;
 
 /// A deployer cannot take what only the old version of another project's service uses.
 @ParameterizedClass
@@ -70,8 +69,13 @@ class OldVersionRightsTest extends DeployerFixture {
       case PAUSED_TRIAL ->
           world.put(
               paused,
-              new Trial(
-                  web.id(), Version.NONE, world.now(), "bank", version, true, Optional.empty()));
+              TrialBuilder.builder()
+                  .id(web.id())
+                  .updatedAt(world.now())
+                  .stack("bank")
+                  .specVersion(version)
+                  .previousServes(true)
+                  .build());
       case PAUSED_WITH_OLD_TASK -> world.put(paused);
       case NONE -> {}
     }

@@ -61,7 +61,13 @@ class ProjectRequestsTest {
             .toList();
     var sources = List.of(new ServicesSource(List.of("web", "db"), source));
     var change =
-        new ProjectChange(Optional.of(read), new TreeMap<>(), new TreeMap<>(), List.of(), sources);
+        new ProjectChange(
+            Optional.of(read),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of(),
+            sources,
+            new TreeMap<>());
     ask(
         new ControlRequest.DeployStack(
             "shop",
@@ -84,7 +90,8 @@ class ProjectRequestsTest {
             new TreeMap<>(),
             new TreeMap<>(Map.of(name, value)),
             List.of(),
-            List.of());
+            List.of(),
+            new TreeMap<>());
     ask(
         new ControlRequest.DeployStack(
             "shop",

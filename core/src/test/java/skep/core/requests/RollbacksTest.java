@@ -256,7 +256,9 @@ class RollbacksTest {
                 now,
                 new OriginLocation("h/shop", "", "", ""),
                 new FileSelection(List.of("compose.yaml"), List.of(), List.of()),
-                Optional.of(new RevisionSource(commit, false, "Ann", false))));
+                Optional.of(new RevisionSource(commit, false, "Ann", false, Optional.empty())),
+                Optional.empty(),
+                Optional.empty()));
     deploy("one", services);
     origin = Optional.empty();
   }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.core.SampleRecords;
 import skep.core.reconcile.World;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.ClusterObject.Version;
 import skep.model.Middleware;
 import skep.model.PortConfig;
-import skep.model.TaskSpec.NetworkTarget;
 
 /// How the address of forward auth finds its service.
 class AuthServicesTest {
@@ -26,8 +26,7 @@ class AuthServicesTest {
     world.service(
         spec.withTaskTemplate(
             spec.taskTemplate()
-                .withNetworks(
-                    List.of(new NetworkTarget(network, List.of(alias), new TreeMap<>())))));
+                .withNetworks(List.of(SampleRecords.networkTarget(network, alias)))));
   }
 
   private void web(Map<String, String> labels) {

@@ -89,7 +89,7 @@ class IngressRouterTest {
   }
 
   private void turnsUnhealthy(String id) {
-    var container = new ContainerStatus("c", 1, 0).withUnhealthy(Optional.of("no response"));
+    var container = ContainerStatus.of("c", 1, 0).withUnhealthy(Optional.of("no response"));
     world.put(task(id).withStatus(task(id).status().withContainerStatus(Optional.of(container))));
   }
 
@@ -237,7 +237,7 @@ class IngressRouterTest {
   @Test
   void an_encrypted_port_leads_through_the_tunnel_or_nowhere() {
     var n1 = world.state().node("n1").orElseThrow();
-    var path = new DataPath("", 1500, "key=", List.of(), true, true);
+    var path = new DataPath("", 1500, "key=", List.of(), true, true, Optional.empty());
     world.put(n1.withNumber(3).withDescription(n1.description().withDataPath(Optional.of(path))));
     var cluster = StoredObjects.cluster();
     world.put(cluster.withSpec(cluster.spec().withEncryptPorts(Optional.of(false))));
@@ -260,7 +260,9 @@ class IngressRouterTest {
             spec.withEndpointSpec(
                 new EndpointSpec(
                     "vip",
-                    List.of(new PortConfig("", "tcp", 80, 0, "ingress", Optional.of(options))))));
+                    List.of(
+                        new PortConfig(
+                            "", "tcp", 80, 0, "ingress", Optional.of(options), List.of())))));
     world.settle();
 
     var route = IngressRouter.routes(world.state(), "web").getFirst();

@@ -160,7 +160,7 @@ class SourceAddressesTest {
   }
 
   private static PortConfig withOptions(IngressOptions options) {
-    return new PortConfig("", "tcp", 25, 2525, "ingress", Optional.of(options));
+    return new PortConfig("", "tcp", 25, 2525, "ingress", Optional.of(options), List.of());
   }
 
   private static EndpointSpec ports(PortConfig port) {

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import skep.core.store.ClusterState.RequestOutcome;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
+import skep.model.ClusterBuilder;
 import skep.model.ClusterObject.Version;
-import skep.model.ClusterSpec;
 import skep.model.ContainerSpec;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -18,8 +18,10 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.TlsInfo;
+import skep.model.NodeDescriptionBuilder;
 import skep.model.PortConfig;
 import skep.model.RootKey;
 import skep.model.RootKey.RootRotation;
@@ -27,10 +29,12 @@ import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
+import skep.model.ServiceSpecBuilder;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.TaskSpec.ResourceRequirements;
@@ -42,15 +46,7 @@ public final class StoredObjects {
   private StoredObjects() {}
 
   public static Cluster cluster() {
-    return new Cluster(
-        "c1",
-        Version.NONE,
-        T,
-        T,
-        ClusterSpec.defaults(),
-        Optional.empty(),
-        false,
-        Optional.empty());
+    return ClusterBuilder.builder().id("c1").createdAt(T).updatedAt(T).build();
   }
 
   public static RootKey rootKey() {
@@ -72,31 +68,28 @@ public final class StoredObjects {
   /// Ready; its hostname is `host-` and its id.
   public static Node node(String id, NodeRole role) {
     var unknown = NodeDescription.UNKNOWN;
-    return new Node(
-        id,
-        Version.NONE,
-        T,
-        T,
-        new NodeSpec("", new TreeMap<>(), role, Availability.ACTIVE),
-        new NodeDescription(
-            "host-" + id,
-            unknown.platform(),
-            unknown.resources(),
-            unknown.engine(),
-            Optional.empty()),
-        new NodeStatus(NodeState.READY, "", "10.0.0.1"),
-        Optional.empty());
+    return NodeBuilder.builder()
+        .id(id)
+        .createdAt(T)
+        .updatedAt(T)
+        .spec(new NodeSpec("", new TreeMap<>(), role, Availability.ACTIVE))
+        .description(
+            NodeDescriptionBuilder.builder()
+                .hostname("host-" + id)
+                .platform(unknown.platform())
+                .resources(unknown.resources())
+                .engine(unknown.engine())
+                .build())
+        .status(new NodeStatus(NodeState.READY, "", "10.0.0.1"))
+        .build();
   }
 
   public static ServiceSpec spec(String name, long replicas) {
-    return new ServiceSpec(
-        name,
-        new TreeMap<>(),
-        TaskSpec.of(ContainerSpec.ofImage("nginx:1.27")),
-        ServiceMode.replicated(replicas),
-        Optional.empty(),
-        Optional.empty(),
-        EndpointSpec.NONE);
+    return ServiceSpecBuilder.builder()
+        .name(name)
+        .taskTemplate(TaskSpec.of(ContainerSpec.ofImage("nginx:1.27")))
+        .mode(ServiceMode.replicated(replicas))
+        .build();
   }
 
   public static Service service(String id, String name) {
@@ -123,25 +116,23 @@ public final class StoredObjects {
       TaskState state,
       TaskState desired,
       EndpointSpec endpoint) {
-    return new Task(
-        id,
-        Version.NONE,
-        T,
-        T,
-        serviceId,
-        serviceId,
-        1,
-        node,
-        TaskSpec.of(ContainerSpec.ofImage("nginx:1.27"))
-            .withResources(
-                new ResourceRequirements(
-                    ResourceLimits.NONE, new ResourceLimits(1_000_000, 4 << 20, 0))),
-        endpoint,
-        Version.NONE,
-        TaskStatus.of(T, state, ""),
-        desired,
-        Optional.empty(),
-        0);
+    return TaskBuilder.builder()
+        .id(id)
+        .createdAt(T)
+        .updatedAt(T)
+        .serviceId(serviceId)
+        .serviceName(serviceId)
+        .slot(1)
+        .nodeId(node)
+        .spec(
+            TaskSpec.of(ContainerSpec.ofImage("nginx:1.27"))
+                .withResources(
+                    new ResourceRequirements(
+                        ResourceLimits.NONE, new ResourceLimits(1_000_000, 4 << 20, 0))))
+        .endpoint(endpoint)
+        .status(TaskStatus.of(T, state, ""))
+        .desiredState(desired)
+        .build();
   }
 
   /// One object put or removed; ids repeat, so that objects change and go.

@@ -18,13 +18,14 @@ import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.WebPorts.Expectation;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.ClientAddress;
+import skep.model.UrlBaselineBuilder;
 import skep.model.UrlCheck.UrlBaseline;
 
 /// What a URL did before a release that changes other services too.
 class EarlierFailuresTest {
   private static final Instant START = Instant.EPOCH;
   private static final UrlBaseline FRESH =
-      new UrlBaseline("http://shop.test", 0, 0, false, false, false);
+      UrlBaselineBuilder.builder().url("http://shop.test").build();
   private static final UrlTarget TARGET =
       new UrlTarget(
           "admin",

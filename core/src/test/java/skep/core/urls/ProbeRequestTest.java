@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
-import skep.model.UrlCheck.UrlBaseline;
+import skep.model.UrlBaselineBuilder;
 import skep.model.UrlCheck.UrlResponse;
 
 class ProbeRequestTest {
@@ -42,7 +42,8 @@ class ProbeRequestTest {
   void a_status_is_compared_with_that_of_the_last_good_release(
       String options, String checkUrl, int before, int now, boolean isGood) {
     var baseline =
-        new UrlBaseline("", 0, 0, false, false, false)
+        UrlBaselineBuilder.builder()
+            .build()
             .withResponse(Optional.of(new UrlResponse("/", before)));
 
     var reply =

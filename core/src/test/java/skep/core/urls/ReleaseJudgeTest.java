@@ -14,7 +14,7 @@ import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.WebPorts.Expectation;
-import skep.model.UrlCheck.UrlBaseline;
+import skep.model.UrlBaselineBuilder;
 
 /// The rules and words that the table of applications does not reach. Each case has one URL whose
 /// service is unchanged, and all services run.
@@ -85,7 +85,11 @@ class ReleaseJudgeTest {
             target,
             !type.equals("optional"),
             false,
-            new UrlBaseline(target.name(), 100, 0, false, before.equals("failed"), false)
+            UrlBaselineBuilder.builder()
+                .url(target.name())
+                .requests(100)
+                .failsVisitors(before.equals("failed"))
+                .build()
                 .withRequests(before.equals("burst") ? 2000 : 100)
                 .withFailed(before.equals("burst") ? 12 : 0)
                 .withFailure(

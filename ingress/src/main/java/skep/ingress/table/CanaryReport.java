@@ -19,7 +19,6 @@ public record CanaryReport(
     @Json.Property("FailedVisitors") List<FailedVisitor> failed,
     @Json.Property("OldWaiting") long oldWaiting) {
 
-  @Json.Creator
   public CanaryReport {
     serviceId = Fields.text(serviceId);
     specVersion = Fields.or(specVersion, Version.NONE);

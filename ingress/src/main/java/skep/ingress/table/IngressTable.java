@@ -93,7 +93,6 @@ public record IngressTable(
       @Json.Property("HoldMs") int holdMillis)
       implements PortRouteBuilder.With {
 
-    @Json.Creator
     public PortRoute {
       backends = backends.stream().sorted(Comparator.comparing(Backend::taskId)).toList();
     }
@@ -126,7 +125,6 @@ public record IngressTable(
       @Json.Property("Versions") List<VersionTasks> versions)
       implements HttpRouteBuilder.With {
 
-    @Json.Creator
     public HttpRoute {
       versions = Fields.list(versions).stream().filter(it -> !it.backends().isEmpty()).toList();
       versions = versions.size() < 2 ? List.of() : versions;
@@ -295,7 +293,6 @@ public record IngressTable(
     public static final RouteOptions NONE =
         new RouteOptions(false, false, false, List.of(), false, false);
 
-    @Json.Creator
     public RouteOptions {
       hostIps = Fields.list(hostIps);
     }
@@ -360,7 +357,6 @@ public record IngressTable(
       @Json.Property("Source") ClientAddress source)
       implements BackendBuilder.With {
 
-    @Json.Creator
     public Backend {
       source = Fields.or(source, ClientAddress.GATEWAY);
     }

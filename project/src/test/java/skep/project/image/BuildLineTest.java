@@ -40,6 +40,8 @@ class BuildLineTest {
             List.of("db:10.0.0.1"),
             "64m",
             List.of("app:2"),
+            List.of(),
+            List.of(),
             List.of());
 
     var line =

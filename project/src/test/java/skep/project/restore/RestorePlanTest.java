@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.BackupSnapshotBuilder;
 import skep.client.VolumeBackups.DumpLoad;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
@@ -61,7 +61,15 @@ class RestorePlanTest {
   }
 
   private void snapshot(String id, boolean isDump, List<Node> nodes, String... volumes) {
-    var snapshot = new BackupSnapshot(id, Instant.EPOCH, List.of(volumes), isDump, true, "swarm");
+    var snapshot =
+        BackupSnapshotBuilder.builder()
+            .id(id)
+            .takenAt(Instant.EPOCH)
+            .volumes(List.of(volumes))
+            .isDump(isDump)
+            .isPlanned(true)
+            .swarm("swarm")
+            .build();
     snapshots.add(new FoundSnapshot(snapshot, new TreeMap<>(), nodes));
   }
 

@@ -43,7 +43,7 @@ class ChangingServiceTest {
   @Test
   void a_restart_that_an_older_leader_has_ignored_happens_once() {
     var api = new BusyApi(3);
-    var none = new StackChanges(List.of(), 1, List.of(), Optional.empty(), false);
+    var none = new StackChanges(List.of(), 1, List.of(), Optional.empty(), false, false);
 
     new UpRestarts(new TreeMap<>(Map.of("web", SERVICE))).finish(new QuietContext(api), none, none);
 

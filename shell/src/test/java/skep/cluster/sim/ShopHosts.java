@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.BackupSnapshotBuilder;
 import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.MountSources.HostPath;
@@ -31,7 +32,7 @@ import skep.cluster.sim.SimCluster.Host;
 import skep.cluster.transfer.Connections;
 import skep.common.Api;
 import skep.core.requests.ControlRequest;
-import skep.model.BackupResult;
+import skep.model.BackupResultBuilder;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 
@@ -75,13 +76,25 @@ final class ShopHosts {
     var id = "%08x".formatted(now.getEpochSecond());
     var volumes = List.of(WriteLedger.VOLUME);
     var listed =
-        new BackupSnapshot(
-            id, now, volumes, false, false, "cluster", Optional.of(1L), Optional.empty());
+        BackupSnapshotBuilder.builder()
+            .id(id)
+            .takenAt(now)
+            .volumes(volumes)
+            .swarm("cluster")
+            .sizeBytes(Optional.of(1L))
+            .build();
     snapshot = Optional.of(new Snapshot(listed, WriteLedger.content(home)));
     var result =
         Optional.of(
-            new BackupResult(
-                id, "s3:store/shop", home.name, volumes, Optional.of(now), id, 1, false, ""));
+            BackupResultBuilder.builder()
+                .runId(id)
+                .destination("s3:store/shop")
+                .node(home.name)
+                .volumes(volumes)
+                .takenAt(Optional.of(now))
+                .snapshot(id)
+                .sizeBytes(1)
+                .build());
     var record =
         VolumeBackup.of(WriteLedger.VOLUME)
             .withLastResult(result)
@@ -127,7 +140,8 @@ final class ShopHosts {
   private String mountSources(MountSources asked) {
     var paths =
         asked.paths().stream().map(it -> new HostPath(it, true, true, false, false)).toList();
-    var images = asked.images().stream().map(it -> new DeclaredVolumes(it, List.of())).toList();
+    var images =
+        asked.images().stream().map(it -> new DeclaredVolumes(it, List.of(), List.of())).toList();
     return ModelJson.write(
         cluster.committed().nodes().keySet().stream()
             .map(node -> new NodeSources(node, "", paths, images))

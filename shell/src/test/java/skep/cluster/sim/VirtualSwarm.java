@@ -21,7 +21,6 @@ import java.util.stream.IntStream;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.RequestLimits;
 import skep.cluster.ca.RandomIds;
@@ -32,6 +31,7 @@ import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.join.Founding;
 import skep.common.Api;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlRequest.InitCluster;
 import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.CaConfig;
@@ -54,10 +54,7 @@ public final class VirtualSwarm extends ScriptedSwarm {
   /// rest of a swarm's start. Each swarm has its own id.
   private static final InitCluster FIRST =
       Founding.of(
-              new InitRequest(
-                  address(1), address(1), false, false, Optional.empty(), Optional.empty()),
-              Addresses.ofThisHost(),
-              CaConfig.MIN_EXPIRY)
+              SampleRecords.initRequest(address(1)), Addresses.ofThisHost(), CaConfig.MIN_EXPIRY)
           .firstEntry();
 
   private final VirtualClock clock = new VirtualClock();

@@ -78,7 +78,8 @@ class RebootPlanTest {
     }
 
     var link =
-        new ReportedProblem("link-broken", "m2/m3", "m2/m3", false, "", "a link is broken", "");
+        new ReportedProblem(
+            "link-broken", "m2/m3", "m2/m3", false, "", "a link is broken", "", List.of());
     try {
       var plan =
           RebootPlan.of(

@@ -3,6 +3,7 @@ package skep.shell.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.StackDocument.StackChange;
@@ -22,7 +23,9 @@ final class PlannedChangesTest {
             new StackChange(StackChange.UPDATE, "service", db.id(), "db", marked),
             new StackChange(action, "volume", "data", "data", List.of("on n1")));
 
-    var plan = new PlannedChanges(new StackChanges(changes, 0, List.of()), List.of(db));
+    var plan =
+        new PlannedChanges(
+            new StackChanges(changes, 0, List.of(), Optional.empty(), false, false), List.of(db));
 
     assertThat(plan.onlyAddsLabels()).isEqualTo(onlyAddsLabels);
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import skep.client.BackupSnapshotBuilder;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -29,7 +30,12 @@ final class SwarmChoiceTest {
     var all =
         Stream.of("prod", "stage", "prod2")
             .map(id ->
-                new BackupSnapshot(id, Instant.EPOCH, List.of(), false, true, id.replace("2", "")))
+                BackupSnapshotBuilder.builder()
+                    .id(id)
+                    .takenAt(Instant.EPOCH)
+                    .isPlanned(true)
+                    .swarm(id.replace("2", ""))
+                    .build())
             .toList();
 
     assertThat(choice.among(List.of(), "")).isEmpty();

@@ -54,7 +54,9 @@ final class ProjectNewsTest {
         0,
         List.of(),
         List.of(),
-        maintenance);
+        maintenance,
+        Optional.empty(),
+        false);
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import skep.core.SampleRecords;
 import skep.core.orchestrator.Dirty;
 import skep.core.reconcile.Pass;
 import skep.core.rehearse.StateCopy;
@@ -21,7 +22,6 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.Platform;
-import skep.model.NodeVolumes;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.Service;
@@ -54,8 +54,11 @@ public final class MadeUpState {
           node.withDescription(
               node.description()
                   .withLevel(Feature.LEVEL)
-                  .withDataPath(Optional.of(new NodeDescription.DataPath("", 1500, "")))));
-      draft.put(new NodeVolumes(node.id(), Version.NONE, NOW, new TreeMap<>(), false));
+                  .withDataPath(
+                      Optional.of(
+                          new NodeDescription.DataPath(
+                              "", 1500, "", List.of(), false, false, Optional.empty())))));
+      draft.put(SampleRecords.nodeVolumes(node.id(), NOW, new TreeMap<>()));
     }
   }
 

@@ -285,7 +285,7 @@ final class LiveTableTest {
     var canary =
         CanaryProgress.begun(CanaryRule.parse("1m", ""))
             .started(Instant.EPOCH)
-            .with(new CanaryCounts(41, 0, 380, 1), CanaryOutcome.OPEN);
+            .with(new CanaryCounts(41, 0, 380, 1, Optional.empty()), CanaryOutcome.OPEN);
     var open =
         ServiceRolloutBuilder.builder()
             .id("1")

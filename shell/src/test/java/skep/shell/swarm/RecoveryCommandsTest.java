@@ -34,7 +34,7 @@ class RecoveryCommandsTest {
   }
 
   static Survey survey(boolean hasQuorum, String best, Survey.Row... rows) {
-    return new Survey("c1", "default", "m1", hasQuorum, best, List.of(rows));
+    return new Survey("c1", "default", "m1", hasQuorum, best, List.of(rows), 0);
   }
 
   private static FakeApi api(Survey survey) {

@@ -136,7 +136,8 @@ class DoctorCommandTest {
     "leader-stalled, quorum"
   })
   void a_listed_problem_has_one_row_with_the_advice_of_the_list(String kind, String check) {
-    var problem = new ReportedProblem(kind, "id", "m2", true, "cause", "its text", "its fix");
+    var problem =
+        new ReportedProblem(kind, "id", "m2", true, "cause", "its text", "its fix", List.of());
     var status =
         "{\"Health\":{\"Problems\":[%s]},".formatted(ModelJson.write(problem))
             + ModelJson.write(Views.status(3)).substring(1);
@@ -289,7 +290,8 @@ class DoctorCommandTest {
             0,
             0,
             0,
-            List.of(new IngressPort.Stranger("203.0.113.9", 4)));
+            List.of(new IngressPort.Stranger("203.0.113.9", 4)),
+            Optional.empty());
     var port =
         new IngressPort(8080, "tcp", "s1", "web", 80, List.of(), 0, 0, List.of(), List.of(node));
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.model.BackupResult;
+import skep.model.BackupResultBuilder;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 
@@ -25,8 +25,7 @@ final class MisfitAdviceTest {
                "Mounts": [{"Type": "volume", "Source": "shop_data", "Target": "%s"}]}}}\
             """
                 .formatted(target.startsWith("/app") ? "web" : "db", image, target));
-    var failed =
-        new BackupResult("", "", "", List.of("shop_data"), Optional.empty(), "", 0, false, "");
+    var failed = BackupResultBuilder.builder().volumes(List.of("shop_data")).build();
     return new MisfitAdvice(failed.withMisfitMillis(Optional.of(pauseMillis)), List.of(service))
         .text(true);
   }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.BackupSnapshotBuilder;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -33,7 +34,13 @@ class SnapshotChoiceTest {
   private Optional<BackupRetention> hold = Optional.empty();
 
   private static BackupSnapshot snapshot(String id, String volume, String swarm) {
-    return new BackupSnapshot(id, Instant.EPOCH, List.of(volume), false, true, swarm);
+    return BackupSnapshotBuilder.builder()
+        .id(id)
+        .takenAt(Instant.EPOCH)
+        .volumes(List.of(volume))
+        .isPlanned(true)
+        .swarm(swarm)
+        .build();
   }
 
   private SnapshotChoice choice(Keyboard keyboard) {
@@ -148,14 +155,13 @@ class SnapshotChoiceTest {
   }
 
   private static BackupSnapshot parsed(String text) {
-    return new BackupSnapshot(
-        text.substring(0, 2),
-        Instant.EPOCH,
-        List.of(text.endsWith("+") ? "other" : "db"),
-        false,
-        true,
-        "production",
-        Optional.empty(),
-        text.contains("!") ? Optional.of(text.substring(3)) : Optional.empty());
+    return BackupSnapshotBuilder.builder()
+        .id(text.substring(0, 2))
+        .takenAt(Instant.EPOCH)
+        .volumes(List.of(text.endsWith("+") ? "other" : "db"))
+        .isPlanned(true)
+        .swarm("production")
+        .lastGood(text.contains("!") ? Optional.of(text.substring(3)) : Optional.empty())
+        .build();
   }
 }

@@ -88,7 +88,7 @@ final class FieldChecksTest {
     var volume =
         ModelJson.read(
             VolumeInfo.class, "{\"Name\":\"pgdata\",\"Type\":\"local\",\"State\":\"ok\"}");
-    var data = new SwarmNews.DataRead(new SwarmData(List.of(volume), List.of()));
+    var data = new SwarmNews.DataRead(new SwarmData(List.of(volume), List.of(), List.of()));
     var dash = new Typist(SampleSwarm.withNews(SampleSwarm.dashboard(new Size(80, 24)), data));
     dash.send(keys.replace("Tab", "\t").replace("Enter", "\r").split(" "));
     return dash.send("\025").paste(text).send("\r");

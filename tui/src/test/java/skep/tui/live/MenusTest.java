@@ -61,7 +61,8 @@ final class MenusTest {
           List.of(),
           List.of(),
           "",
-          Optional.empty());
+          Optional.empty(),
+          false);
 
   private final Typist dash = new Typist(SampleSwarm.dashboard(SIZE));
 
@@ -410,7 +411,7 @@ final class MenusTest {
     var volume =
         ModelJson.read(
             VolumeInfo.class, "{\"Name\":\"pgdata\",\"Type\":\"local\",\"State\":\"ok\"}");
-    var data = new SwarmNews.DataRead(new SwarmData(List.of(volume), List.of()));
+    var data = new SwarmNews.DataRead(new SwarmData(List.of(volume), List.of(), List.of()));
     dash.happen(model -> SampleSwarm.withNews(model, data));
 
     dash.send(":", "vol", "\r", "a", key, answer, "\r");

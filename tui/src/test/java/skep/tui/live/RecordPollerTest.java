@@ -26,7 +26,13 @@ final class RecordPollerTest {
                 .formatted(time, verdict));
     var revision =
         new RevisionInfo(
-            1, Instant.EPOCH, List.of(), RevisionSource.NONE, 0, Optional.of(deployment));
+            1,
+            Instant.EPOCH,
+            List.of(),
+            RevisionSource.NONE,
+            0,
+            Optional.of(deployment),
+            Optional.empty());
 
     assertThat(RecordPoller.keptFor(List.of(revision)).toSeconds() < 60).isEqualTo(isSoon);
   }

@@ -32,7 +32,7 @@ final class TimelineTest {
         .withName(name)
         .withAction(action)
         .withDetails(List.of(details))
-        .withAuthor(Optional.of(new Author("root", "", "m1").claiming(person)));
+        .withAuthor(Optional.of(Author.of("root", "", "m1").claiming(person)));
   }
 
   @Test

@@ -75,7 +75,10 @@ final class CanaryScreensTest {
     var time = SampleSwarm.NOW.minusSeconds(90);
     var canary =
         new CanaryProgress(
-            CanaryRule.parse("2m"), Optional.of(time), new CanaryCounts(11, 6, 97, 0), outcome);
+            CanaryRule.parse("2m"),
+            Optional.of(time),
+            new CanaryCounts(11, 6, 97, 0, Optional.empty()),
+            outcome);
     var rollout =
         ServiceRolloutBuilder.builder()
             .id("s-web")
@@ -93,6 +96,12 @@ final class CanaryScreensTest {
             .services(List.of(rollout))
             .build();
     return new RevisionInfo(
-        4, time, List.of("web: new image"), RevisionSource.NONE, 0, Optional.of(deployment));
+        4,
+        time,
+        List.of("web: new image"),
+        RevisionSource.NONE,
+        0,
+        Optional.of(deployment),
+        Optional.empty());
   }
 }

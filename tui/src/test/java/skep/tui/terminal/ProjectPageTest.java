@@ -81,7 +81,8 @@ final class ProjectPageTest {
                 new DaemonConnection.Live("docker-node01", Duration.ofMillis(8), "")),
             new SwarmNews.Loaded(SwarmObjects.of(1, objects)),
             new SwarmNews.DataRead(
-                new SwarmData(list(json, "/skep/volumes", VolumeInfo.class), List.of())));
+                new SwarmData(
+                    list(json, "/skep/volumes", VolumeInfo.class), List.of(), List.of())));
     model = SampleRecord.read(SampleSwarm.pressed(model, ": s t a c k Enter Enter".split(" ")));
     var revisions = list(json, "/skep/stacks/shop/revisions", RevisionInfo.class);
     return SampleSwarm.after(

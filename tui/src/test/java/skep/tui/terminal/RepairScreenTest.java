@@ -43,7 +43,7 @@ final class RepairScreenTest {
   }
 
   private static DashModel steps(Size size, String volumes) {
-    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, volumes), List.of());
+    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, volumes), List.of(), List.of());
     var dead = SampleSwarm.changed(SampleSwarm.dashboard(size), SampleSwarm.down(5));
     return pressed(SampleSwarm.withNews(dead, new SwarmNews.DataRead(data)), "g", "i");
   }
@@ -114,7 +114,8 @@ final class RepairScreenTest {
     var open = steps(new Size(160, 60));
     var volumes = ModelJson.readList(VolumeInfo.class, VOLUMES.replace("pgdata", "orders"));
     var changed =
-        SampleSwarm.withNews(open, new SwarmNews.DataRead(new SwarmData(volumes, List.of())));
+        SampleSwarm.withNews(
+            open, new SwarmNews.DataRead(new SwarmData(volumes, List.of(), List.of())));
 
     var titles =
         screen(open)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +37,8 @@ final class VolumeScreenTest {
                   "SizeBytes":41943040,"Tasks":["db.1"]},
                  {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"leftover","Exists":true}]}]
               """),
-          List.of(new DataWarning("s-api", "api", "api.1 moved from m1 to m2")));
+          List.of(new DataWarning("s-api", "api", "api.1 moved from m1 to m2", Optional.empty())),
+          List.of());
 
   @ParameterizedTest
   @CsvSource({
@@ -66,7 +68,7 @@ final class VolumeScreenTest {
           {"NodeID":"m2","Node":"m2","NodeState":"%s","Role":"set-aside","Exists":true}]}]
         """
             .formatted(fields, state);
-    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, json), List.of());
+    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, json), List.of(), List.of());
 
     assertThat(after(data, ": o l d Enter a " + key).echo().text())
         .isEqualTo("not possible: " + reason);
@@ -75,14 +77,15 @@ final class VolumeScreenTest {
   @Test
   void a_name_with_an_apostrophe_stays_one_word_of_the_command() {
     var json = "[{\"Name\":\"a'b\",\"Type\":\"local\",\"State\":\"ok\"}]";
-    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, json), List.of());
+    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, json), List.of(), List.of());
 
     assertThat(after(data, ": v o l Enter a r").popup()).asString().contains("-- 'a'\\''b'");
   }
 
   @Test
   void a_confirmation_keeps_its_question_with_many_volumes() {
-    var many = new SwarmData(Collections.nCopies(30, DATA.volumes().getLast()), List.of());
+    var many =
+        new SwarmData(Collections.nCopies(30, DATA.volumes().getLast()), List.of(), List.of());
 
     Golden.check("volume-many-80x24", after(many, "2 Down Down a r"));
   }
@@ -104,7 +107,7 @@ final class VolumeScreenTest {
                 "Last":{"TakenAt":"2026-01-01T03:00:00Z","Snapshot":"1a2b3c4d"}}}]
             """);
 
-    Golden.check(name + "-80x24", after(new SwarmData(volumes, List.of()), keys));
+    Golden.check(name + "-80x24", after(new SwarmData(volumes, List.of(), List.of()), keys));
   }
 
   @ParameterizedTest

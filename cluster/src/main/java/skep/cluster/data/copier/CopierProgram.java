@@ -24,7 +24,6 @@ public record CopierProgram(
     @Json.Property("Limit") Optional<ProgramLimit> limit) {
   public static final String FILES = "@SKEP_FILES@";
 
-  @Json.Creator
   public CopierProgram {
     arguments = Fields.list(arguments);
     environment = Fields.map(environment);

@@ -133,7 +133,9 @@ final class CertificateAgreementTest {
   }
 
   private List<Problem> problems() {
-    var reports = new SwarmReports(List.of(), List.of(), routes(), List.of(), SwarmData.NONE);
+    var reports =
+        new SwarmReports(
+            List.of(), List.of(), routes(), List.of(), SwarmData.NONE, List.of(), Optional.empty());
     return ProblemList.of(List.of(), List.of(), all(), reports, now).stream()
         .filter(it -> it.kind() == ProblemKind.CERTIFICATE_FAILING)
         .toList();

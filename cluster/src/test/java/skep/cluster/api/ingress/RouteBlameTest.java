@@ -38,6 +38,7 @@ import skep.model.RouteSpec.Match;
 import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.UrlBaselineBuilder;
 import skep.model.UrlCheck;
 import skep.model.VolumeInfo;
 import skep.model.Webhook;
@@ -116,7 +117,7 @@ final class RouteBlameTest {
          "UpdatedAt":"%s","Cause":"restore","Phase":"done","Target":{"NodeID":"n1","ID":"c"}}}
         """
             .formatted(end);
-    data = new SwarmData(List.of(ModelJson.read(VolumeInfo.class, json)), List.of());
+    data = new SwarmData(List.of(ModelJson.read(VolumeInfo.class, json)), List.of(), List.of());
   }
 
   private void scale(long replicas) {
@@ -177,7 +178,9 @@ final class RouteBlameTest {
       case "a missing manager" -> {
         var kind = ProblemKind.MANAGER_UNREACHABLE.word();
         reported =
-            List.of(new ReportedProblem(kind, "r1", "n1", true, "", "", "skep swarm status"));
+            List.of(
+                new ReportedProblem(
+                    kind, "r1", "n1", true, "", "", "skep swarm status", List.of()));
       }
       case "a host has died" -> {
         world.nodes("n2").nodeState("n1", NodeState.DOWN);
@@ -277,7 +280,7 @@ final class RouteBlameTest {
   @CsvSource({"false, 46", "true, 47"})
   void a_url_that_is_down_needs_managers_that_know_it(boolean isDown, int level) {
     var url =
-        new UrlCheck.UrlBaseline("http://a.test", 1, 0, false, false, false).withWasDown(isDown);
+        UrlBaselineBuilder.builder().url("http://a.test").requests(1).build().withWasDown(isDown);
     var check = UrlCheck.of(List.of(), Duration.ZERO).withBaselines(List.of(url));
 
     var deployment =

@@ -130,7 +130,7 @@ class RouteViewTest {
     var task = StoredObjects.task("t1", "n1");
     var later = task.createdAt().plusSeconds(3_600);
     var container =
-        new Task.ContainerStatus("c", 1, 0).withOomKills(Optional.of(new OomKills(1, later)));
+        Task.ContainerStatus.of("c", 1, 0).withOomKills(Optional.of(new OomKills(1, later)));
     var killed = task.withStatus(task.status().withContainerStatus(Optional.of(container)));
 
     assertThat(RouteView.settledAt(task.withUpdatedAt(later))).isAfter(later);

@@ -108,9 +108,11 @@ class QuorumLossTest {
         NOW.minus(Duration.ofDays(80)),
         NOW.plus(Duration.ofDays(2)),
         List.of(
-            new ManagerReport.Member("n1", true, Optional.of(48L), Optional.of(30L)),
-            new ManagerReport.Member("n2", true, Optional.of(50L), Optional.of(0L))),
-        Optional.of(sinceWrite.toMillis()).filter(_ -> role.equals("leader")));
+            new ManagerReport.Member("n1", true, Optional.of(48L), Optional.of(30L), false),
+            new ManagerReport.Member("n2", true, Optional.of(50L), Optional.of(0L), false)),
+        Optional.of(sinceWrite.toMillis()).filter(_ -> role.equals("leader")),
+        List.of(),
+        HeardNodes.NONE);
   }
 
   @ParameterizedTest

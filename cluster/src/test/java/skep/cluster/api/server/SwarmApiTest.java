@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
 import skep.client.ManagerReport;
+import skep.client.ManagerReport.HeardNodes;
 import skep.client.SwarmStatus;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
@@ -94,7 +95,9 @@ class SwarmApiTest {
         NOW,
         NOW,
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        List.of(),
+        HeardNodes.NONE);
   }
 
   @BeforeEach

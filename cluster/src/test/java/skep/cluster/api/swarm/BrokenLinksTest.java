@@ -46,7 +46,11 @@ class BrokenLinksTest {
         boolean isCut = cuts.contains(id + other) || cuts.contains(other + id);
         members.add(
             new ManagerReport.Member(
-                other, !isCut, Optional.empty(), Optional.of(isCut ? silentSeconds * 1000 : 0)));
+                other,
+                !isCut,
+                Optional.empty(),
+                Optional.of(isCut ? silentSeconds * 1000 : 0),
+                false));
         linked.put(other, isCut ? 0 : runningSeconds * 1000);
       }
       reports.add(

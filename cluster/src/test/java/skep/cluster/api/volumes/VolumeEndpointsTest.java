@@ -24,6 +24,7 @@ import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.api.view.VolumeView;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.volumes.BackupLabels;
@@ -31,8 +32,6 @@ import skep.model.ClusterObject.Version;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.NodeVolumes;
-import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.SlotNodes;
 import skep.model.SlotNodes.SlotNode;
 import skep.model.StoredFile.FileSpec;
@@ -77,16 +76,15 @@ final class VolumeEndpointsTest {
       for (var each : draft.state().nodes().values()) {
         draft.put(each.withDescription(each.description().withLevel(Feature.LEVEL)));
         var copy =
-            new VolumeCopy(Storage.LOCAL, Optional.of(MARKER).filter(_ -> each.id().equals("n1")));
-        draft.put(
-            new NodeVolumes(
-                each.id(), Version.NONE, T, new TreeMap<>(Map.of("data", copy)), false));
+            SampleRecords.volumeCopy(
+                Storage.LOCAL, Optional.of(MARKER).filter(_ -> each.id().equals("n1")));
+        draft.put(SampleRecords.nodeVolumes(each.id(), T, new TreeMap<>(Map.of("data", copy))));
       }
       draft.put(
           Volume.named("data", T)
               .plusHome(
                   Home.on(draft.state().node("n1").orElseThrow(), MARKER, HomeState.MARKED, T))
-              .plusSetAside(new SetAside("w1", "gamma", T)));
+              .plusSetAside(new SetAside("w1", "gamma", T, Optional.empty())));
     });
     manager.nodes =
         (id, request, _) -> {
@@ -100,8 +98,7 @@ final class VolumeEndpointsTest {
   }
 
   private void reportNothing(String nodeId) {
-    manager.write(
-        draft -> draft.put(new NodeVolumes(nodeId, Version.NONE, T, new TreeMap<>(), false)));
+    manager.write(draft -> draft.put(SampleRecords.nodeVolumes(nodeId, T, new TreeMap<>())));
   }
 
   private void down(String nodeId) {
@@ -236,8 +233,8 @@ final class VolumeEndpointsTest {
 
   @Test
   void shared_storage_is_not_deleted_as_one_nodes_copy() {
-    var shared = new TreeMap<>(Map.of("data", new VolumeCopy(Storage.SHARED, Optional.empty())));
-    manager.write(draft -> draft.put(new NodeVolumes("w1", Version.NONE, T, shared, false)));
+    var shared = new TreeMap<>(Map.of("data", SampleRecords.volumeCopy(Storage.SHARED)));
+    manager.write(draft -> draft.put(SampleRecords.nodeVolumes("w1", T, shared)));
 
     assertThat(volume().copies()).noneMatch(CopyInfo::isPrunable);
     assertThat(send("DELETE", "/skep/volumes/data?node=w1").text()).contains("on shared storage");

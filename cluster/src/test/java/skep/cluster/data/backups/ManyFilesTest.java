@@ -28,8 +28,8 @@ import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.RepositoryAccess;
 import skep.cluster.data.copier.CopyRound;
 import skep.cluster.data.copier.TestCopier;
+import skep.model.BackupRunBuilder;
 import skep.model.StandbyPolicy;
-import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.spec.BackupOptions;
 
@@ -82,9 +82,13 @@ class ManyFilesTest {
         var options =
             BackupOptions.ofFlags(Map.of("repo", directory + "/repo", "password-secret", "pw"));
         var source = new BackupSource("n1", "n1", List.of("data"), new TreeMap<>(), "");
-        var run = new BackupRun("1", options.plan(), false, source, Instant.EPOCH, "");
-        var access = new RepositoryAccess(options.repository(), new TreeMap<>(Map.of("pw", "x")));
-        var order = new BackupOrder("data", run, access, "swarm", true);
+        var run = BackupRunBuilder.builder().id("1").plan(options.plan()).source(source).build();
+        var access =
+            new RepositoryAccess(
+                options.repository(), new TreeMap<>(Map.of("pw", "x")), Optional.empty());
+        var order =
+            new BackupOrder(
+                "data", run, access, "swarm", true, Optional.empty(), Optional.empty(), List.of());
         var cost = writer.measure();
         while (node.backups.run(order).result().isEmpty()) {
           assertThat(writer.ended).isNotDone();

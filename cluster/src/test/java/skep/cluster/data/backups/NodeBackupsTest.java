@@ -44,6 +44,7 @@ import skep.client.VolumeChanges.VolumeCreation;
 import skep.cluster.data.copier.TestCopier;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
+import skep.model.BackupRunBuilder;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.ModelJson;
 import skep.model.MountedPart;
@@ -51,7 +52,6 @@ import skep.model.ProjectSecrets;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Volume.Marker;
 import skep.model.VolumeBackup;
-import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.spec.BackupOptions;
 
@@ -90,7 +90,7 @@ class NodeBackupsTest {
 
   private byte[] export(String command) throws IOException {
     try (var stream = node.open(VolumeBackups.EXPORT, Map.of())) {
-      stream.writeText(ModelJson.write(new ExportSpec(SOURCE, 600_000, command)));
+      stream.writeText(ModelJson.write(new ExportSpec(SOURCE, 600_000, command, "")));
       stream.readText();
       return stream.in().readAllBytes();
     }
@@ -98,7 +98,8 @@ class NodeBackupsTest {
 
   private String unpack(byte[] archive, Map<String, String> sources) throws IOException {
     try (var stream = node.open(VolumeBackups.IMPORT, Map.of())) {
-      stream.writeText(ModelJson.write(new RestoreSpec("", new TreeMap<>(sources))));
+      stream.writeText(
+          ModelJson.write(new RestoreSpec("", new TreeMap<>(sources), List.of(), List.of())));
       stream.out().write(archive);
       stream.out().close();
       return stream.readText();
@@ -202,7 +203,9 @@ class NodeBackupsTest {
 
   private RepositoryAccess access(String password) {
     return new RepositoryAccess(
-        options(Map.of()).repository(), new TreeMap<>(Map.of("pw", password + "\n")));
+        options(Map.of()).repository(),
+        new TreeMap<>(Map.of("pw", password + "\n")),
+        Optional.empty());
   }
 
   private BackupOptions options(Map<String, String> more) {
@@ -214,9 +217,21 @@ class NodeBackupsTest {
   private BackupOrder order(String id, String swarm, Map<String, String> more) {
     TestCopier.requireProgram("restic");
     var run =
-        new BackupRun(
-            id, options(more).plan(), more.containsKey("schedule"), SOURCE, Instant.EPOCH, "");
-    return new BackupOrder("data", run, access("hush"), swarm, id.equals("first"));
+        BackupRunBuilder.builder()
+            .id(id)
+            .plan(options(more).plan())
+            .isPlanned(more.containsKey("schedule"))
+            .source(SOURCE)
+            .build();
+    return new BackupOrder(
+        "data",
+        run,
+        access("hush"),
+        swarm,
+        id.equals("first"),
+        Optional.empty(),
+        Optional.empty(),
+        List.of());
   }
 
   /// Asks again and again, as leaders do.
@@ -241,7 +256,7 @@ class NodeBackupsTest {
   }
 
   private String restore(BackupSnapshot snapshot) throws IOException {
-    return restore(new RestoreSpec(snapshot.id(), new TreeMap<>(BOTH)));
+    return restore(new RestoreSpec(snapshot.id(), new TreeMap<>(BOTH), List.of(), List.of()));
   }
 
   private String restore(RestoreSpec spec) throws IOException {
@@ -314,7 +329,17 @@ class NodeBackupsTest {
     var plan = Map.of("schedule", "@daily", "keep", "last=2");
     var good = run(order("first", "swarm", plan));
     var once = order("requested", "swarm", Map.of()).run().withIsPlanned(true);
-    var requested = run(new BackupOrder("data", once, access("hush"), "swarm", false));
+    var requested =
+        run(
+            new BackupOrder(
+                "data",
+                once,
+                access("hush"),
+                "swarm",
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                List.of()));
     var next = run(order("next", "swarm", plan));
 
     assertThat(snapshots())
@@ -336,7 +361,7 @@ class NodeBackupsTest {
     assertThat(restic("dump -q latest --tag volume=data,dump /dump")).isEqualTo("rows\n");
     var id = snapshots().getFirst().id();
     try (var stream = read(VolumeBackups.DUMP, "hush")) {
-      stream.writeText(ModelJson.write(new RestoreSpec(id, new TreeMap<>())));
+      stream.writeText(ModelJson.write(new RestoreSpec(id, new TreeMap<>(), List.of(), List.of())));
       assertThat(new String(stream.in().readAllBytes(), UTF_8)).isEqualTo("rows\n");
     }
   }
@@ -365,7 +390,15 @@ class NodeBackupsTest {
     var previous = Optional.of(new BackupRetention("1a2b3c4d", 10, volumes, "", List.of()));
 
     assertThat(
-            run(new BackupOrder("data", plain.run(), plain.access(), "swarm", true, previous))
+            run(new BackupOrder(
+                    "data",
+                    plain.run(),
+                    plain.access(),
+                    "swarm",
+                    true,
+                    previous,
+                    Optional.empty(),
+                    List.of()))
                 .error())
         .isEmpty();
 
@@ -385,7 +418,14 @@ class NodeBackupsTest {
             "");
     var order =
         new BackupOrder(
-            "data", plain.run().withSource(source), plain.access(), "swarm", true, previous);
+            "data",
+            plain.run().withSource(source),
+            plain.access(),
+            "swarm",
+            true,
+            previous,
+            Optional.empty(),
+            List.of());
     assertThat(run(order).error()).isEmpty();
     return node.backups.run(order);
   }
@@ -420,7 +460,8 @@ class NodeBackupsTest {
         new RestoreSpec(
             snapshots().getFirst().id(),
             new TreeMap<>(Map.of("host", "wal")),
-            List.of(new VolumeCreation("host", "", options, new TreeMap<>(), "")));
+            List.of(new VolumeCreation("host", "", options, new TreeMap<>(), "")),
+            List.of());
 
     node.install(restore(spec));
     assertThat(path.resolve("log")).hasContent("first");
@@ -459,7 +500,15 @@ class NodeBackupsTest {
     var order = order(id, "swarm", options);
     var source = new BackupSource("n1", "n1", List.of("data"), new TreeMap<>(), "task");
     return run(
-        new BackupOrder("data", order.run().withSource(source), order.access(), "swarm", false));
+        new BackupOrder(
+            "data",
+            order.run().withSource(source),
+            order.access(),
+            "swarm",
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            List.of()));
   }
 
   @Test
@@ -473,7 +522,11 @@ class NodeBackupsTest {
         .contains("\"parent\": \"" + first.snapshot());
     node.install(
         restore(
-            new RestoreSpec(snapshots().getLast().id(), new TreeMap<>(Map.of("data", "data")))));
+            new RestoreSpec(
+                snapshots().getLast().id(),
+                new TreeMap<>(Map.of("data", "data")),
+                List.of(),
+                List.of())));
     assertThat(sh(data, DESCRIBE)).isEqualTo(original);
   }
 
@@ -518,7 +571,16 @@ class NodeBackupsTest {
   private BackupResult verify(String id, String swarm) {
     var job = new VerifyJob(options(Map.of()).verifyPlan(), "", "", List.of(), List.of());
     var run = order(id, swarm, Map.of()).run().withVerify(Optional.of(job));
-    return run(new BackupOrder("data", run, access("hush"), swarm, false));
+    return run(
+        new BackupOrder(
+            "data",
+            run,
+            access("hush"),
+            swarm,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            List.of()));
   }
 
   @Test
@@ -565,11 +627,24 @@ class NodeBackupsTest {
       var secrets =
           Optional.of(
               new ProjectSecrets(
-                  "shop", List.of(file), List.of(), new TreeMap<>(Map.of("KEY", "hush"))));
+                  "shop",
+                  List.of(file),
+                  List.of(),
+                  new TreeMap<>(Map.of("KEY", "hush")),
+                  new TreeMap<>(),
+                  new TreeMap<>(),
+                  List.of()));
       var run = order("run" + i, "swarm", Map.of("command", "echo rows")).run();
       assertThat(
               run(new BackupOrder(
-                      "data", run, access("hush"), "swarm", true, Optional.empty(), secrets))
+                      "data",
+                      run,
+                      access("hush"),
+                      "swarm",
+                      true,
+                      Optional.empty(),
+                      secrets,
+                      List.of()))
                   .error())
           .isEmpty();
     }
@@ -585,7 +660,17 @@ class NodeBackupsTest {
     var source = new BackupSource("n1", "n1", List.of(VolumeBackup.OF_SWARM), new TreeMap<>(), "");
     var run = order("state", "swarm", Map.of("command", "false")).run().withSource(source);
 
-    var result = run(new BackupOrder(VolumeBackup.OF_SWARM, run, access("hush"), "swarm", true));
+    var result =
+        run(
+            new BackupOrder(
+                VolumeBackup.OF_SWARM,
+                run,
+                access("hush"),
+                "swarm",
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                List.of()));
 
     assertThat(result.error()).isEmpty();
     restic("dump latest --tag volume=_swarm /dump >state");

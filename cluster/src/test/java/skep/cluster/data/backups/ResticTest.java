@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -78,7 +79,7 @@ class ResticTest {
         new BackupRepository(
             "s3:http://127.0.0.1:" + port + "/backups", "pw", "id", "key", "", "", "");
     var secrets = new TreeMap<>(Map.of("pw", "hush", "id", "someone", "key", "wrong"));
-    return new RepositoryAccess(repository, secrets);
+    return new RepositoryAccess(repository, secrets, Optional.empty());
   }
 
   @Test

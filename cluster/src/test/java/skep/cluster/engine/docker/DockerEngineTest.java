@@ -37,11 +37,11 @@ import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.engine.TaskStreamsContract;
+import skep.core.SampleRecords;
 import skep.core.overlay.plan.BridgeNetwork;
 import skep.core.overlay.plan.BridgeNetwork.BridgeSubnet;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
-import skep.model.TaskSpec.NetworkTarget;
 import skep.spec.ServiceParts;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -232,7 +232,7 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
   @ValueSource(strings = {"host", "none", "bridge"})
   void a_container_is_in_the_network_of_its_node_that_it_names(String network) throws Exception {
     var task = EngineContract.task("in-" + network, lasting());
-    var target = new NetworkTarget(network, List.of(), new TreeMap<>());
+    var target = SampleRecords.networkTarget(network);
     var inside = task.withSpec(task.spec().withNetworks(List.of(target)));
     var id = EngineContract.get(engine.create(inside, TaskNetworks.NONE)).containerId();
 

@@ -37,6 +37,7 @@ import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.TaskNetworks;
+import skep.core.SampleRecords;
 import skep.core.volumes.InPlaceVolumes;
 import skep.core.volumes.RoundRules;
 import skep.model.ContainerSpec;
@@ -192,7 +193,7 @@ class DockerVolumesTest {
     try (var plugin = new FakeVolumePlugin("global")) {
       host.docker("volume create -d " + plugin.name() + " global");
 
-      var shared = new VolumeCopy(Storage.SHARED, Optional.empty());
+      var shared = SampleRecords.volumeCopy(Storage.SHARED);
       assertThat(get(engine.volumes().list()))
           .containsEntry("nfs", shared)
           .containsEntry("global", shared);

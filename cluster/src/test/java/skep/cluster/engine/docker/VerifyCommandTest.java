@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,13 +30,13 @@ import skep.cluster.data.backups.NodeBackups;
 import skep.cluster.data.backups.ScratchStarter;
 import skep.cluster.data.backups.WeakRepository;
 import skep.cluster.data.copier.TestCopier;
+import skep.model.BackupRunBuilder;
 import skep.model.BackupVerification.RestoredMount;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.BackupVerification.VerifyPlan;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
 import skep.model.Task;
-import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.spec.BackupOptions;
 
@@ -59,11 +58,18 @@ class VerifyCommandTest {
         BackupOptions.ofFlags(Map.of("repo", directory + "/repo", "password-secret", "pw")).plan();
     var source = new BackupSource("n1", "n1", List.of("data"), new TreeMap<>(), "");
     var run =
-        new BackupRun(UUID.randomUUID().toString(), plan, false, source, Instant.EPOCH, "", job);
+        BackupRunBuilder.builder()
+            .id(UUID.randomUUID().toString())
+            .plan(plan)
+            .source(source)
+            .verify(job)
+            .build();
     var access =
         new RepositoryAccess(
             plan.repository(), new TreeMap<>(Map.of("pw", "hush")), job.map(_ -> model()));
-    var order = new BackupOrder("data", run, access, SWARM, true);
+    var order =
+        new BackupOrder(
+            "data", run, access, SWARM, true, Optional.empty(), Optional.empty(), List.of());
     var result = backups.run(order).result();
     while (result.isEmpty()) {
       result = backups.run(order).result();

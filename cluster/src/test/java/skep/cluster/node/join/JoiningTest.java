@@ -21,7 +21,8 @@ class JoiningTest {
       notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       var manager = "127.0.0.1:" + notListening.getLocalPort();
       var token = JoinToken.random("0".repeat(50), new SecureRandom()).text();
-      var request = new JoinRequest("0.0.0.0:2377", "", List.of(manager), token, Optional.empty());
+      var request =
+          new JoinRequest("0.0.0.0:2377", "", List.of(manager), token, Optional.empty(), "");
 
       assertThatIOException()
           .isThrownBy(() -> Joining.join(request, new Addresses(List.of()), "host"))

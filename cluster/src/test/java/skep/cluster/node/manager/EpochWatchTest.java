@@ -73,7 +73,8 @@ class EpochWatchTest {
                     !id.equals("m1"),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty()))
+                    Optional.empty(),
+                    false))
             .toList();
     var role = self.equals("m2") ? RaftRole.LEADER : RaftRole.FOLLOWER;
     var manager =

@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import skep.cluster.engine.docker.DockerEngine;
 import skep.core.overlay.table.OverlayTable;
-import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
-import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 
 /// Builds a node's networks without a swarm, for tests and benchmarks on hosts: serves a table that
@@ -57,22 +56,15 @@ public final class OverlayDriver {
       var sides = place.split("=");
       networks.add(NetworkAttachment.of(sides[0], List.of(sides[1].split(","))));
     }
-    return new Task(
-            words[0],
-            Version.NONE,
-            Instant.EPOCH,
-            Instant.EPOCH,
-            words[0],
-            words[0],
-            1,
-            Optional.of(nodeId),
-            TaskSpec.of(ContainerSpec.ofImage(words[1])),
-            EndpointSpec.NONE,
-            Version.NONE,
-            TaskStatus.of(Instant.EPOCH, TaskState.ASSIGNED, ""),
-            TaskState.RUNNING,
-            Optional.empty(),
-            0)
+    return TaskBuilder.builder()
+        .id(words[0])
+        .serviceId(words[0])
+        .serviceName(words[0])
+        .slot(1)
+        .nodeId(Optional.of(nodeId))
+        .spec(TaskSpec.of(ContainerSpec.ofImage(words[1])))
+        .status(TaskStatus.of(Instant.EPOCH, TaskState.ASSIGNED, ""))
+        .build()
         .withNetworks(networks);
   }
 }

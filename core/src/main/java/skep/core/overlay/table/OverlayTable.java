@@ -82,7 +82,6 @@ public record OverlayTable(
       @Json.Property("PortTunnelMTU") int portTunnelMtu,
       @Json.Property("Sources") List<String> sources) {
 
-    @Json.Creator
     public OverlayNode {
       id = Fields.need(id, "ID");
       address = IpRange.canonical(Fields.text(address));
@@ -151,7 +150,6 @@ public record OverlayTable(
       @Json.Property("Key") Optional<String> key) {
     private static final int DEFAULT_PORT = 4789;
 
-    @Json.Creator
     public OverlaySettings {
       project = Fields.option(project);
       key = Fields.option(key);
@@ -229,7 +227,6 @@ public record OverlayTable(
       @Json.Property("Waiting") List<OverlayTask> waiting,
       @Json.Property("Withheld") List<String> withheld) {
 
-    @Json.Creator
     public OverlayService {
       id = Fields.need(id, "ID");
       name = Fields.need(name, "Name");
@@ -269,7 +266,6 @@ public record OverlayTable(
       @Json.Property("IPs") List<String> ips,
       @Json.Property("Hostname") String hostname) {
 
-    @Json.Creator
     public OverlayTask {
       hostname = Fields.text(hostname);
       id = Fields.need(id, "ID");

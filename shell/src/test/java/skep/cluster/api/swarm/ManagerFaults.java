@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ManagerReport;
+import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.cluster.api.swarm.ManagerReports.Reply;
@@ -66,7 +67,8 @@ public final class ManagerFaults {
             VALID,
             List.of(),
             Optional.empty(),
-            List.of("fetching files fails"));
+            List.of("fetching files fails"),
+            HeardNodes.NONE);
     var table =
         new StatusTable(
             draft.state(),

@@ -25,6 +25,7 @@ import skep.cluster.engine.EngineData.VolumePlace;
 import skep.cluster.engine.EngineMounts;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.MemoryVolumes;
+import skep.core.SampleRecords;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.ContainerSpec.Mount;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -129,7 +130,7 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
 
   @Override
   public synchronized void unmark(String volume) {
-    copies.computeIfPresent(volume, (_, _) -> new VolumeCopy(Storage.LOCAL, Optional.empty()));
+    copies.computeIfPresent(volume, (_, _) -> SampleRecords.volumeCopy(Storage.LOCAL));
   }
 
   @Override
