@@ -24,12 +24,4 @@ public record MaintenanceInfo(
     routes = Fields.list(routes);
     stacks = Fields.list(stacks);
   }
-
-  public static ApiPath path() {
-    return ApiPath.of("skep", "maintenance");
-  }
-
-  public static ApiPath path(String name) {
-    return ApiPath.of("skep", "maintenance", name);
-  }
 }

@@ -15,8 +15,4 @@ public record UnconfirmedNodes(
     awaited = Fields.list(awaited);
     down = Fields.list(down);
   }
-
-  public static ApiPath path() {
-    return ApiPath.of("skep", "routes", "unconfirmed");
-  }
 }

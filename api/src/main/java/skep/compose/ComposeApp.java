@@ -58,11 +58,6 @@ public record ComposeApp(
     return UpRules.anonymousVolume(service, target);
   }
 
-  /// @throws ComposeException with everything that is wrong
-  public static ComposeApp read(ProjectOptions options) throws ComposeException {
-    return read(options, true);
-  }
-
   /// @param withDependencies false: only the services that the options name, if they name any
   /// @throws ComposeException with everything that is wrong
   public static ComposeApp read(ProjectOptions options, boolean withDependencies)

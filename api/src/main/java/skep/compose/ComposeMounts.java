@@ -1,6 +1,5 @@
 package skep.compose;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -17,9 +16,6 @@ public record ComposeMounts(
     List<VolumesFrom> volumesFrom,
     SortedMap<String, String> openPorts,
     List<String> guardedPaths) {
-  public static final ComposeMounts NONE =
-      new ComposeMounts(List.of(), List.of(), Collections.emptySortedMap(), List.of());
-
   public ComposeMounts {
     files = List.copyOf(files);
     volumesFrom = List.copyOf(volumesFrom);

@@ -124,13 +124,6 @@ public final class ComposeProject {
     VolumeLabels.check(tree, faults);
   }
 
-  /// Reads the files as `stack deploy` does.
-  ///
-  /// @throws ComposeException with everything that is wrong
-  public static ComposeProject read(Source source) throws ComposeException {
-    return read(ProjectOptions.of(source));
-  }
-
   /// Reads the named files as `stack deploy` does; without any, the project that `up` finds.
   ///
   /// @throws ComposeException with everything that is wrong

@@ -23,9 +23,6 @@ public record FixedAddresses(
     List<Fault> faults,
     List<Fault> warnings,
     List<Fault> portFaults) {
-  static final FixedAddresses NONE =
-      new FixedAddresses(List.of(), List.of(), List.of(), List.of(), List.of());
-
   private static final List<String> KEYS =
       List.of("extra_hosts", "environment", "command", "entrypoint", "healthcheck");
 

@@ -39,12 +39,6 @@ public record StackSpecs(
   static final int SECRET_BYTES_MAX = 511_999;
   static final int CONFIG_BYTES_MAX = 1_023_999;
 
-  /// @throws ComposeException with everything that is wrong
-  public static StackSpecs read(String stack, ComposeProject.Source source)
-      throws ComposeException {
-    return read(stack, ProjectOptions.of(source));
-  }
-
   /// Reads the files as `stack deploy` does.
   ///
   /// @throws ComposeException with everything that is wrong

@@ -18,8 +18,6 @@ import skep.spec.ProjectBackup;
 /// Which fields of a project's chosen services depend on which variables, and which of these have
 /// their values from the swarm. Immutable.
 public final class VariableUses {
-  static final VariableUses NONE = new VariableUses();
-
   /// Fields whose values plans never show, or that every list of services shows.
   private static final Pattern UNMARKED =
       Pattern.compile(
@@ -34,8 +32,6 @@ public final class VariableUses {
   private final SortedMap<String, String> values = new TreeMap<>();
   private final SortedMap<String, String> stored = new TreeMap<>();
   private final SortedSet<String> overridden = new TreeSet<>();
-
-  private VariableUses() {}
 
   VariableUses(ComposeProject project) {
     var log = project.log();

@@ -2,7 +2,6 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -115,17 +114,6 @@ public interface ClusterObject {
       return Optional.empty();
     }
 
-    /// Registers a kind that is not part of this version; for tests.
-    ///
-    /// @return removes the kind again
-    public static Runnable add(ObjectKind<?> kind) {
-      var before = KnownKinds.all;
-      var after = new ArrayList<>(before);
-      after.add(kind);
-      KnownKinds.all = List.copyOf(after);
-      return () -> KnownKinds.all = before;
-    }
-
     /// Name of the kind in events and messages: `root_key`.
     public String word() {
       return constant.toLowerCase(Locale.ROOT);
@@ -172,6 +160,7 @@ public interface ClusterObject {
 /// The registered kinds. Not in `ObjectKind`, because the kinds' records need that class while they
 /// are loaded.
 final class KnownKinds {
+  /// This field is not final, because `MadeUpKindTest` adds a kind by reflection.
   static volatile List<ClusterObject.ObjectKind<?>> all =
       List.of(
           Cluster.KIND,

@@ -124,18 +124,4 @@ public final class ComposeLabels {
     var labels = new TreeMap<>(spec.labels());
     return labels.remove(CREATED) == null ? spec : spec.withLabels(labels);
   }
-
-  /// For other programs; skep's own code asks [ServiceRules] for a behaviour.
-  ///
-  /// @param labels of a service
-  public static boolean isMarked(Map<String, String> labels) {
-    return ServiceRules.of(labels).usesProjectFiles();
-  }
-
-  /// For other programs; skep's own code asks [ServiceRules] for a behaviour.
-  ///
-  /// @param labels of a service
-  public static boolean isInPlace(Map<String, String> labels) {
-    return ServiceRules.of(labels).bindsDirectory();
-  }
 }

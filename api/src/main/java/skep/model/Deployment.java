@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
@@ -195,15 +194,6 @@ public record Deployment(
       prior = Fields.option(prior);
     }
 
-    /// Whether too few visitors came to tell if the version is worse than the one before it.
-    public boolean isUnjudged() {
-      return canary
-          .map(CanaryProgress::outcome)
-          .or(() -> comparison.map(Comparison::outcome))
-          .filter(CanaryOutcome.TOO_FEW_REQUESTS::equals)
-          .isPresent();
-    }
-
     /// When it fails or goes on, if it waits for a task, a URL or its canary.
     public Optional<Instant> waitsUntil() {
       if (phase.isOver()) {
@@ -223,12 +213,6 @@ public record Deployment(
   /// Whether it runs, and waits for a canary.
   public boolean isInCanary() {
     return isRunning() && services.stream().anyMatch(each -> each.phase() == RolloutPhase.CANARY);
-  }
-
-  /// Whether it has succeeded although too few visitors came to judge one of its services.
-  public boolean isUnjudged() {
-    return verdict == DeploymentVerdict.SUCCEEDED
-        && services.stream().anyMatch(ServiceRollout::isUnjudged);
   }
 
   /// Whether all services run, but a comparison or the check of a URL has failed.

@@ -46,10 +46,6 @@ public record GenericResource(
     }
   }
 
-  public static GenericResource piece(String resource, String value) {
-    return new GenericResource(Optional.of(new Piece(resource, value)), Optional.empty());
-  }
-
   public static GenericResource amount(String resource, long value) {
     return new GenericResource(Optional.empty(), Optional.of(new Amount(resource, value)));
   }

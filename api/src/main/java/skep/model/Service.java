@@ -176,11 +176,6 @@ public record Service(
     return new RolloutState.Forms(this, Optional.empty()).state();
   }
 
-  /// The spec that runs while the service is held.
-  public Optional<ServiceSpec> servingSpec() {
-    return rollout().keptByHold();
-  }
-
   /// The spec whose ports, routes and networks apply. That is the serving one while the held one
   /// has other container ports or networks, or no routes any more.
   public ServiceSpec reachedSpec() {

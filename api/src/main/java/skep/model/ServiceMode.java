@@ -37,12 +37,6 @@ public record ServiceMode(
         Optional.empty());
   }
 
-  /// A job of `total` tasks, of which at most `concurrent` run at a time.
-  public static ServiceMode job(long concurrent, long total) {
-    var mode = new JobMode(Optional.of(concurrent), Optional.of(total));
-    return new ServiceMode(Optional.empty(), Optional.empty(), Optional.of(mode), Optional.empty());
-  }
-
   /// Whether the service has a number of tasks, not one on every node.
   public boolean isReplicated() {
     return global.isEmpty() && globalJob.isEmpty();

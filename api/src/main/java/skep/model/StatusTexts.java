@@ -49,7 +49,6 @@ public final class StatusTexts {
 
   private static final String WITHOUT_PORT = " is started without its port on ";
   private static final String CANARY = "a canary gets ";
-  private static final String AFTER_RELEASE = "after release ";
   private static final String PROBE_FAILED = "skep's own last request failed";
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
@@ -113,16 +112,6 @@ public final class StatusTexts {
 
   public static boolean isCanary(String updateMessage) {
     return updateMessage.startsWith(CANARY);
-  }
-
-  /// The note of a route that fails soon after this deployment.
-  public static String afterRelease(Deployment release) {
-    var commit = release.source().shortCommit();
-    return AFTER_RELEASE + release.revision() + (commit.isEmpty() ? "" : " (" + commit + ")");
-  }
-
-  public static boolean isAfterRelease(String routeNote) {
-    return routeNote.startsWith(AFTER_RELEASE);
   }
 
   /// The note of a route that fails only the leader's own requests, as far as is known.

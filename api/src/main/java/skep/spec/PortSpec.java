@@ -211,11 +211,6 @@ public record PortSpec(
     return port;
   }
 
-  /// Refuses an address on which the ingress cannot publish a port.
-  public static void checkAddress(String address) {
-    var _ = hostIps(address, "ingress");
-  }
-
   /// `address` in its stored form; nothing if it is empty. The ingress opens a port on every node,
   /// so only a wildcard or a loopback address fits it. A port of mode `host` may have any.
   ///

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import skep.base.Internal;
 import skep.model.TmpfsOptions;
 import skep.model.Volume;
@@ -128,14 +127,6 @@ public final class ServiceParts {
             Value.noFields()
                 .with("Kind", text.substring(0, equals))
                 .with("Value", Long.parseLong(amount)));
-  }
-
-  /// The reverse of [#genericResource], for a list: `gpu=GPU-1, ssd=3`.
-  public static String genericResources(Value resources) {
-    return resources.items().stream()
-        .flatMap(each -> each.fields().values().stream())
-        .map(each -> each.get("Kind").text() + "=" + each.get("Value").text())
-        .collect(Collectors.joining(", "));
   }
 
   /// `type=bind,source=/a,target=/b,readonly`.

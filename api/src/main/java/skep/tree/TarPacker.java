@@ -24,11 +24,6 @@ public final class TarPacker {
   ///
   /// @param name of `source` in the archive; empty: only the contents of the directory
   /// @param skipped receives the names of sockets, pipes and devices
-  public static void pack(Path source, String name, OutputStream out, Consumer<String> skipped)
-      throws IOException {
-    pack(source, name, out, skipped, false);
-  }
-
   /// @param keepsOwners whether entries have the user and group ids of their files
   public static void pack(
       Path source, String name, OutputStream out, Consumer<String> skipped, boolean keepsOwners)

@@ -184,11 +184,6 @@ public final class BackupText {
         .map(due -> "is late: it was due " + ago(due, now) + why);
   }
 
-  /// {@link #trouble} as a sentence.
-  public static Optional<String> warning(VolumeInfo volume, Instant now) {
-    return trouble(volume, now).map(text -> "the backup of volume " + volume.name() + " " + text);
-  }
-
   /// What is wrong with the scheduled backups of the swarm's own state.
   public static Optional<String> swarmWarning(VolumeBackup backup, Instant now) {
     var info = ofSwarm(backup);

@@ -1,7 +1,6 @@
 package skep.view;
 
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
 import skep.base.Internal;
 import skep.model.VolumeInfo;
@@ -32,16 +31,6 @@ public final class DivergedText {
         : Optional.of(
             "volume %s has diverged: the copy on %s may have writes that its home lacks"
                 .formatted(volume.name(), String.join(", ", nodes)));
-  }
-
-  /// Returns the commands that save the diverged data and delete it, in one line.
-  public static String fix(VolumeInfo volume) {
-    return new Advice(VolumeRemedies.forDivergedCopies(volume)).command();
-  }
-
-  /// Returns all remedies for the diverged data, the safest first.
-  public static List<String> remedies(VolumeInfo volume) {
-    return VolumeRemedies.forDivergedCopies(volume).stream().map(Remedy::text).toList();
   }
 
   /// Says that a volume went back in time, with the times of its data and of the newer copy. Tasks

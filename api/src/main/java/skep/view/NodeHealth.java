@@ -29,9 +29,6 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public static final String GET_NETWORKS =
       "skep bootstrap apply, or on %s: sudo skep install --service; sudo systemctl restart skep";
 
-  /// Status message of a node that said goodbye, because it left or its host shut down.
-  public static final String GOODBYE = StatusTexts.NODE_LEFT;
-
   public static final Comparator<NodeHealth> BY_NAME =
       Comparator.comparing(NodeHealth::name, NaturalOrder.ORDER)
           .thenComparing(row -> row.node().id());
@@ -63,11 +60,6 @@ public record NodeHealth(Node node, String role, int running, int others) {
   /// The problem of a node whose description names a full disk, to follow the node's name.
   public static String diskProblem(String directory) {
     return "has a nearly full disk at " + directory;
-  }
-
-  /// Empty if the node's disks have room.
-  public Optional<String> diskProblem() {
-    return ResourceProblems.disk(node).map(Problem::cause);
   }
 
   /// The problems of a node's disks and of its host's other resources.

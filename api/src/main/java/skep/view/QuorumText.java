@@ -13,10 +13,7 @@ public final class QuorumText {
   private QuorumText() {}
 
   /// `2/3 managers, can lose 0`, `1/3 managers, 2 needed`.
-  public static String count(Quorum quorum) {
-    return count(quorum, quorum.tolerates());
-  }
-
+  ///
   /// @param tolerance less than that of `quorum` while a link is broken
   public static String count(Quorum quorum, int tolerance) {
     var managers = "%d/%d managers".formatted(quorum.reachable(), quorum.voters());

@@ -147,16 +147,6 @@ public final class StandbyText {
     return restorable(volume).filter(last -> last.takenAt().filter(copied::isBefore).isPresent());
   }
 
-  /// Returns the remedy that restores a backup, if no standby copy is better.
-  public static Optional<String> backupOffer(VolumeInfo volume, Instant now) {
-    return new VolumeRemedies(volume, now).restore().map(Remedy::text);
-  }
-
-  /// Returns the remedy with the newest data for a volume that is lost; empty without one.
-  public static String advice(VolumeInfo volume, Instant now) {
-    return backupOffer(volume, now).or(() -> offer(volume, now)).orElse("");
-  }
-
   /// Returns the nodes that could run the volume's services now.
   static Stream<Node> suitableNodes(
       VolumeInfo volume, List<ServiceHealth> services, Collection<Node> nodes) {
@@ -184,15 +174,6 @@ public final class StandbyText {
                 .thenComparing(node -> !homes.contains(node.name()))
                 .thenComparing(node -> NodeAbility.of(node) == NodeAbility.DISK_FULL)
                 .thenComparing(Node::name, NaturalOrder.ORDER));
-  }
-
-  /// @param node gets the data, unless only one can read the repository
-  public static String restoreCommand(VolumeInfo volume, BackupResult last, String node) {
-    return "skep volume restore --node %s %s%s"
-        .formatted(
-            last.isOnNode() ? last.node() : node,
-            last.volumes().size() > 1 ? "--from " + volume.name() + " " : "",
-            volume.name());
   }
 
   /// Returns the remedy that promotes the standby copy, if the volume's data is lost.

@@ -16,13 +16,6 @@ public final class UpdateBlame {
 
   private UpdateBlame() {}
 
-  /// Whether the last update explains why tasks fail or find no node.
-  public static boolean explains(ServiceHealth health) {
-    var service = health.service();
-    var since = health.trouble().map(row -> row.task().createdAt()).orElse(service.updatedAt());
-    return fitsUpdate(health) && isRecent(service, since);
-  }
-
   /// Whether the trouble is of a kind that the last update can have caused.
   public static boolean fitsUpdate(ServiceHealth health) {
     var service = health.service();

@@ -211,11 +211,6 @@ public final class VolumeText {
         ",", pairs.entrySet().stream().map(pair -> pair.getKey() + "=" + pair.getValue()).toList());
   }
 
-  /// Describes a volume in lines, for a caller that knows no other volumes, services or nodes.
-  public static List<String> description(VolumeInfo volume, Instant now) {
-    return description(volume, new Advice(new VolumeRemedies(volume, now).all()), now);
-  }
-
   /// Describes a volume in lines, with these remedies.
   public static List<String> description(VolumeInfo volume, Advice advice, Instant now) {
     var fields = new LinkedHashMap<String, String>();
@@ -241,11 +236,6 @@ public final class VolumeText {
     lines.add(volume.copies().isEmpty() ? "Copies:   none yet" : "Copies:");
     lines.addAll(details(volume, advice, now));
     return lines;
-  }
-
-  /// Returns the [#details] for a caller that knows no other volumes, services or nodes.
-  public static List<String> details(VolumeInfo volume, Instant now) {
-    return details(volume, new Advice(new VolumeRemedies(volume, now).all()), now);
   }
 
   /// Returns the copies of a volume and its remedies, as indented lines.

@@ -61,11 +61,6 @@ public final class ProjectCheck {
     this.sheet = new StatusSheet(project, swarm, records, now);
   }
 
-  public static ProjectStatus of(
-      StackHealth project, SwarmView swarm, ProjectRecords records, Instant now) {
-    return of(project, swarm, records, now, OptionalInt.empty());
-  }
-
   /// @param screen its width in columns, if a person reads the status; then the release is worded
   ///   by [ReleaseText]
   public static ProjectStatus of(

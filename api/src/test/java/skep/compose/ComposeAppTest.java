@@ -54,12 +54,12 @@ class ComposeAppTest {
   private ComposeApp up(String text, String... services) throws ComposeException {
     file("compose.yaml", text);
     return ComposeApp.read(
-        ProjectOptions.of(source("/home/My Shop")).withServices(List.of(services)));
+        ProjectOptions.of(source("/home/My Shop")).withServices(List.of(services)), true);
   }
 
   private StackSpecs deploy(String text) throws ComposeException {
     file("compose.yaml", text);
-    return StackSpecs.read("myshop", source("/home/My Shop", "compose.yaml"));
+    return StackSpecs.read("myshop", ProjectOptions.of(source("/home/My Shop", "compose.yaml")));
   }
 
   private static Value at(StackSpecs specs, String service, String path) {
@@ -248,13 +248,13 @@ class ComposeAppTest {
     file("compose.override.yaml", "services: {b: {image: x}}");
     file(".env", "TAG=2");
 
-    var app = ComposeApp.read(ProjectOptions.of(source("/home/My Shop/src/deep")));
+    var app = ComposeApp.read(ProjectOptions.of(source("/home/My Shop/src/deep")), true);
 
     assertThat(app.directory()).isEqualTo("/home/My Shop");
     assertThat(app.specs().services()).containsOnlyKeys("myshop_a", "myshop_b");
     assertThat(at(app.specs(), "a", CONTAINER + "Image").text()).isEqualTo("x:2");
     assertThat(app.specs().warnings().toString()).contains("docker-compose.yml is ignored");
-    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source("/home"))))
+    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source("/home")), true))
         .hasMessage("no compose.yaml or docker-compose.yml in /home or above it");
   }
 
@@ -266,12 +266,13 @@ class ComposeAppTest {
     var source = source("/home/My Shop");
 
     assertThat(ComposeApp.name(ProjectOptions.of(source))).isEqualTo("written");
-    var prod = ComposeApp.read(ProjectOptions.of(source).withEnvFiles(List.of("prod.env")));
+    var prod = ComposeApp.read(ProjectOptions.of(source).withEnvFiles(List.of("prod.env")), true);
     assertThat(prod.specs().toValue().at("services.prod_a." + CONTAINER + "Image").text())
         .isEqualTo("x:none");
-    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source).withName("A.b")))
+    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source).withName("A.b"), true))
         .hasMessageContaining("invalid project name \"A.b\"");
-    assertThatThrownBy(() -> ComposeApp.read(ProjectOptions.of(source).withEnvFiles(List.of("no"))))
+    assertThatThrownBy(
+            () -> ComposeApp.read(ProjectOptions.of(source).withEnvFiles(List.of("no")), true))
         .hasMessageContaining("no: there is no such file");
   }
 

@@ -24,7 +24,7 @@ class ComposeProjectTest {
   private final List<String> profiles = new ArrayList<>();
 
   private ComposeProject read(String... names) throws ComposeException {
-    return ComposeProject.read(source(names));
+    return ComposeProject.read(ProjectOptions.of(source(names)));
   }
 
   private Source source(String... names) {
@@ -51,7 +51,7 @@ class ComposeProjectTest {
   private String faults(String text) {
     files.put("/work/stack.yml", text);
     try {
-      var specs = StackSpecs.read("demo", source("stack.yml"));
+      var specs = StackSpecs.read("demo", ProjectOptions.of(source("stack.yml")));
       return String.join("\n", specs.warnings().stream().map(Fault::toString).toList());
     } catch (ComposeException e) {
       return String.join("\n", e.faults().stream().map(Fault::toString).toList());
@@ -65,7 +65,7 @@ class ComposeProjectTest {
           "/work/stack.yml",
           "services: {vpn: {image: vpn}, app: {image: app, network_mode: %s}}".formatted(mode));
 
-      assertThatThrownBy(() -> StackSpecs.read("demo", source("stack.yml")))
+      assertThatThrownBy(() -> StackSpecs.read("demo", ProjectOptions.of(source("stack.yml"))))
           .isInstanceOfSatisfying(
               ComposeException.class,
               refusal ->
@@ -84,7 +84,9 @@ class ComposeProjectTest {
           one: {image: db}
           two: {image: db}
         """);
-    var services = new Value.Fields(StackSpecs.read("demo", source("stack.yml")).services());
+    var services =
+        new Value.Fields(
+            StackSpecs.read("demo", ProjectOptions.of(source("stack.yml"))).services());
 
     assertThat(YamlText.write(services.at("demo_a.TaskTemplate.ContainerSpec.Labels")))
         .contains("skep.link.db: demo_one", "skep.link.api.example.com: demo_one")
@@ -217,7 +219,8 @@ class ComposeProjectTest {
             image: b
             depends_on: {migrate: {condition: service_completed_successfully}}
         """);
-    var services = StackSpecs.read("demo", source("stack.yml")).toValue().get("services");
+    var services =
+        StackSpecs.read("demo", ProjectOptions.of(source("stack.yml"))).toValue().get("services");
     var policy = "TaskTemplate.RestartPolicy";
 
     assertThat(services.get("demo_migrate").at(policy).get("Condition").text())
@@ -489,7 +492,8 @@ class ComposeProjectTest {
     files.put("/work/stack.yml", text.toString());
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long start = threads.getCurrentThreadAllocatedBytes();
-    assertThat(StackSpecs.read("demo", source("stack.yml")).services()).hasSize(services);
+    assertThat(StackSpecs.read("demo", ProjectOptions.of(source("stack.yml"))).services())
+        .hasSize(services);
     return threads.getCurrentThreadAllocatedBytes() - start;
   }
 
@@ -527,7 +531,10 @@ class ComposeProjectTest {
 
   /// A part of the document that `/work/stack.yml` becomes.
   private String converted(String path) throws ComposeException {
-    return StackSpecs.read("demo", source("stack.yml")).toValue().at(path).text();
+    return StackSpecs.read("demo", ProjectOptions.of(source("stack.yml")))
+        .toValue()
+        .at(path)
+        .text();
   }
 
   @Test

@@ -76,7 +76,7 @@ final class ExplicitDefaultsTest {
             path -> Optional.of(file.getBytes(UTF_8)).filter(_ -> path.equals("/p/compose.yaml")));
     ComposeApp app;
     try {
-      app = ComposeApp.read(ProjectOptions.of(source));
+      app = ComposeApp.read(ProjectOptions.of(source), true);
     } catch (ComposeException e) {
       return "fault: " + e.getMessage();
     }

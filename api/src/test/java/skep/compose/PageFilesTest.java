@@ -43,7 +43,8 @@ final class PageFilesTest {
   void a_page_becomes_a_config_that_the_services_with_routes_name() throws ComposeException {
     var options = options(ROUTED, "{502: 'pages/${THEME}.html'}");
 
-    for (var specs : List.of(ComposeApp.read(options).specs(), StackSpecs.read("shop", options))) {
+    for (var specs :
+        List.of(ComposeApp.read(options, true).specs(), StackSpecs.read("shop", options))) {
       var services = specs.toValue().get("services");
       assertThat(specs.configs()).containsOnlyKeys("shop_skep-page-502");
       assertThat(specs.toValue().at("configs.shop_skep-page-502.Data").text()).isEqualTo("b25l");
@@ -64,14 +65,14 @@ final class PageFilesTest {
     "page.html,                x-skep-pages"
   })
   void a_bad_page_is_refused(String pages, String fault) {
-    assertThatThrownBy(() -> ComposeApp.read(options(ROUTED, pages)))
+    assertThatThrownBy(() -> ComposeApp.read(options(ROUTED, pages), true))
         .isInstanceOf(ComposeException.class)
         .hasMessageContaining(fault);
   }
 
   @Test
   void pages_without_a_route_get_a_warning() throws ComposeException {
-    var specs = ComposeApp.read(options("{db: {image: b}}", "{502: pages/red.html}")).specs();
+    var specs = ComposeApp.read(options("{db: {image: b}}", "{502: pages/red.html}"), true).specs();
 
     assertThat(specs.configs()).isEmpty();
     assertThat(specs.warnings()).singleElement().asString().contains("no service has a route");

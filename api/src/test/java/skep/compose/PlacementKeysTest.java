@@ -30,7 +30,7 @@ class PlacementKeysTest {
             new TreeMap<>(),
             List.of(),
             path -> Optional.of(file).filter(_ -> path.equals("/p/compose.yaml")));
-    return ComposeApp.read(ProjectOptions.of(source).withServices(List.of(chosen))).specs();
+    return ComposeApp.read(ProjectOptions.of(source).withServices(List.of(chosen)), true).specs();
   }
 
   static Value app(StackSpecs specs) {

@@ -29,7 +29,7 @@ final class PortsAndTmpfsTest {
             new TreeMap<>(),
             List.of(),
             path -> Optional.of(text.getBytes(UTF_8)).filter(_ -> path.endsWith("stack.yml")));
-    return StackSpecs.read("demo", source);
+    return StackSpecs.read("demo", ProjectOptions.of(source));
   }
 
   private static ServiceSpec service(String keys) throws ComposeException {

@@ -73,7 +73,7 @@ class PublicStacksTest {
       try {
         var source =
             new Source(List.of(file), directory.toString(), environment, List.of(), this::read);
-        return Optional.of(StackSpecs.read("demo", source));
+        return Optional.of(StackSpecs.read("demo", ProjectOptions.of(source)));
       } catch (ComposeException _) {
         return Optional.empty();
       }

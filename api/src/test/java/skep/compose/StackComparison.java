@@ -65,7 +65,7 @@ final class StackComparison {
   /// What skep makes of the files, which are relative to `directory`.
   static StackSpecs specs(Path directory, List<String> files, Map<String, String> environment)
       throws ComposeException {
-    return StackSpecs.read("demo", source(directory, files, environment));
+    return StackSpecs.read("demo", ProjectOptions.of(source(directory, files, environment)));
   }
 
   /// One line for each field in which the documents differ: its path and both values.

@@ -36,7 +36,7 @@ class StoredVariablesTest {
 
   private ComposeApp read(String compose, String... envFiles) throws ComposeException {
     files.put("compose.yaml", compose);
-    return ComposeApp.read(options(List.of(), envFiles));
+    return ComposeApp.read(options(List.of(), envFiles), true);
   }
 
   private static List<String> env(ComposeApp app) {
@@ -101,7 +101,7 @@ class StoredVariablesTest {
     files.put("compose.yaml", "services: {web: {image: a, command: [a$$b]}}");
     files.put("stack.yml", "name: shop\nservices: {web: {image: 'a:${TAG:-1}'}}");
 
-    assertThat(ComposeApp.read(options(List.of()).withStored(none)).name()).isEqualTo("shop");
+    assertThat(ComposeApp.read(options(List.of()).withStored(none), true).name()).isEqualTo("shop");
     assertThat(StackSpecs.read("shop", options(List.of("stack.yml")).withStored(none)).services())
         .hasSize(1);
   }
@@ -197,7 +197,7 @@ class StoredVariablesTest {
   void a_missing_variable_names_the_command_with_the_project() {
     files.put("compose.yaml", "services: {web: {image: '${IMAGE:?}'}}");
 
-    assertThatThrownBy(() -> ComposeApp.read(options(List.of()).withName("staging")))
+    assertThatThrownBy(() -> ComposeApp.read(options(List.of()).withName("staging"), true))
         .isInstanceOfSatisfying(
             ComposeException.class,
             e -> assertThat(e.hint()).contains("`skep env set -p staging IMAGE`"));

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.GenericResource.Piece;
 
 /// What a task gets of a node's resources.
 class GenericResourceTest {
@@ -16,7 +18,7 @@ class GenericResourceTest {
         .map(each ->
             each[1].matches("\\d+")
                 ? GenericResource.amount(each[0], Long.parseLong(each[1]))
-                : GenericResource.piece(each[0], each[1]))
+                : new GenericResource(Optional.of(new Piece(each[0], each[1])), Optional.empty()))
         .toList();
   }
 

@@ -41,12 +41,4 @@ final class ServiceRulesTest {
     assertThat(ServiceRules.areStated(labels)).isTrue();
     assertThat(ServiceRules.directory(labels)).contains("/srv/shop");
   }
-
-  @Test
-  void the_released_methods_still_tell_the_mode() {
-    var modes = List.of(SWARM, COMPOSE, IN_PLACE);
-
-    assertThat(modes).map(ComposeLabels::isMarked).containsExactly(false, true, true);
-    assertThat(modes).map(ComposeLabels::isInPlace).containsExactly(false, false, true);
-  }
 }

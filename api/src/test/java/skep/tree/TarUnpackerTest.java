@@ -125,7 +125,7 @@ final class TarUnpackerTest {
     Files.createSymbolicLink(source.resolve("link"), Path.of("../absent"));
     var bytes = new ByteArrayOutputStream();
 
-    TarPacker.pack(source, "top", bytes, _ -> {});
+    TarPacker.pack(source, "top", bytes, _ -> {}, false);
     unpack(new ByteArrayInputStream(bytes.toByteArray()));
 
     var target = directory.resolve("target");

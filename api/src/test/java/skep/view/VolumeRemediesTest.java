@@ -71,7 +71,7 @@ final class VolumeRemediesTest {
         Advice.ofVolume(ProblemKind.VOLUME_UNAVAILABLE, db, List.of(db), List.of(), List.of(), NOW);
 
     assertThat(advice.command()).isEqualTo("skep volume inspect --pretty db");
-    assertThat(StandbyText.advice(db, NOW)).contains("`skep volume restore db --node NODE`");
+    assertThat(runnable(advice)).contains("skep volume restore db --node NODE");
   }
 
   @Test
@@ -110,8 +110,7 @@ final class VolumeRemediesTest {
 
     assertThat(advice.command())
         .isEqualTo(
-            "skep volume backup --copy aside-1 db db-aside-1.tar && skep volume prune --diverged db --copy aside-1")
-        .isEqualTo(DivergedText.fix(volume));
+            "skep volume backup --copy aside-1 db db-aside-1.tar && skep volume prune --diverged db --copy aside-1");
     assertThat(OldCopy.of(volume))
         .extracting(OldCopy::id, OldCopy::isReachable, OldCopy::mayHoldOnlyWrites)
         .containsExactly(tuple("n1", false, true), tuple("aside-1", true, true));

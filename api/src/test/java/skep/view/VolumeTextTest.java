@@ -53,7 +53,8 @@ final class VolumeTextTest {
               .formatted(backup, repository, isDump));
     }
 
-    var lines = VolumeText.details(ModelJson.read(VolumeInfo.class, json + "}"), NOW);
+    var volume = ModelJson.read(VolumeInfo.class, json + "}");
+    var lines = VolumeText.details(volume, new Advice(new VolumeRemedies(volume, NOW).all()), NOW);
 
     assertThat(lines)
         .filteredOn(line -> line.contains("skep volume "))

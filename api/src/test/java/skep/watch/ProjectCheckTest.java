@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -86,7 +87,7 @@ final class ProjectCheckTest {
             new TreeMap<>(unread),
             List.of());
     var project = StackHealth.of(swarm.health().services()).getFirst();
-    return ProjectCheck.of(project, swarm, records, status.now());
+    return ProjectCheck.of(project, swarm, records, status.now(), OptionalInt.empty());
   }
 
   private static <T> List<T> list(Value json, String path, Class<T> type) {

@@ -6,11 +6,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.SwarmRequests.InitRequest;
+import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.ServiceMode;
+import skep.model.ServiceMode.JobMode;
 import skep.model.TaskSpec.NetworkTarget;
-import skep.model.Version;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 
@@ -47,6 +49,12 @@ public final class SampleRecords {
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
+  }
+
+  /// A job of `total` tasks, of which at most `concurrent` run at a time.
+  public static ServiceMode jobMode(long concurrent, long total) {
+    var mode = new JobMode(Optional.of(concurrent), Optional.of(total));
+    return new ServiceMode(Optional.empty(), Optional.empty(), Optional.of(mode), Optional.empty());
   }
 
   public static InitRequest initRequest(String address) {

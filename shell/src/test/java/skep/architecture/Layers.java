@@ -22,7 +22,7 @@ final class Layers {
   static final Packages LOOPS_AND_PORTS =
       skep(
           """
-          backup.. client heap oci outgoing tree watch core.requests
+          backup.. client oci outgoing tree watch core.requests
           ingress ingress.auth ingress.ca ingress.control.. ingress.libc ingress.log
           ingress.password ingress.pem ingress.tls..
           cluster.agent.. cluster.ca.. cluster.containers.. cluster.data.backups cluster.data.copier

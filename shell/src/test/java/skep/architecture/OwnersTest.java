@@ -21,10 +21,6 @@ final class OwnersTest {
             "ServiceRules",
             lookups("ComposeLabels", "IN_PLACE", "skep.compose.in-place")),
         new StoredForm(
-            "a service's mode, which only other programs ask for",
-            "ComposeLabels",
-            calls("skep.model.ComposeLabels", "isMarked|isInPlace")),
-        new StoredForm(
             "the node and directory of a stack in place",
             "StackOrigin",
             code("\"InPlace[\".]", "\"InPlace")),

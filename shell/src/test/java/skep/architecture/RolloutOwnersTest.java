@@ -82,9 +82,4 @@ final class RolloutOwnersTest {
     assertThat(readers("skep.view.ServiceHealth", "updateMessage"))
         .containsExactlyInAnyOrder("CauseText", "RolloutText", "ServiceWhy");
   }
-
-  @Test
-  void only_other_programs_call_the_serving_spec_that_knows_only_holds() {
-    assertThat(calls(SERVICE, "servingSpec")).isEmpty();
-  }
 }

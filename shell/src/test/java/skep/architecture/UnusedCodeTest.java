@@ -5,8 +5,11 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -14,11 +17,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.architecture.MainClass.MemberUse;
 
-/// Only `api` offers code to other programs. In every other module, main code uses each method and
-/// constructor. What only tests need belongs in a fixture.
+/// Main code uses each method and constructor, except the methods that the manual offers to other
+/// programs. What only tests need belongs in a fixture.
 final class UnusedCodeTest {
   /// The JVM or a library calls these by reflection, or the compiler adds them.
   private static final Pattern IMPLICIT = Pattern.compile("<clinit>.*|<init>\\(\\)V|main\\(.*");
+
+  private static final Set<String> OFFERED_PACKAGES = Set.of("skep.client", "skep.model");
 
   /// The types through which main code names a member, by the member's signature.
   private final Map<String, Set<String>> ownersInUses =
@@ -27,11 +32,10 @@ final class UnusedCodeTest {
           .collect(groupingBy(UnusedCodeTest::signature, mapping(MemberUse::owner, toSet())));
 
   @Test
-  void main_code_uses_every_method_outside_api() {
+  void main_code_uses_every_method_that_the_manual_does_not_show() throws IOException {
     // Generated classes have no source file.
     var written =
         MainSource.ALL.stream()
-            .filter(source -> !source.module().equals("api"))
             .map(source -> source.packageName() + "." + source.name())
             .collect(toSet());
     var declared =
@@ -40,11 +44,29 @@ final class UnusedCodeTest {
             .filter(each -> written.contains(each.name().split("\\$")[0]))
             .flatMap(each -> each.declared().stream())
             .toList();
+    var shown = wordsOfJavaClientSection();
+    var unused =
+        declared.stream()
+            .filter(method -> !isUsed(method) && !isRequired(method) && !isShown(method, shown));
 
     assertThat(declared).isNotEmpty();
-    assertThat(declared.stream().filter(method -> !isUsed(method) && !isRequired(method)))
+    assertThat(unused)
         .as("methods that only tests call, or nothing: delete them, or move them to a fixture")
         .isEmpty();
+  }
+
+  private static Set<String> wordsOfJavaClientSection() throws IOException {
+    var page = Files.readString(Path.of("../docs/reference/api.md"));
+    var section = page.split("\n## Java client\n", -1)[1].split("\n## ", -1)[0];
+    return Pattern.compile("\\W+").splitAsStream(section).collect(toSet());
+  }
+
+  /// Whether the manual names both the method and its type, in a package that the manual offers.
+  private static boolean isShown(MemberUse method, Set<String> words) {
+    var type = MainClass.load(method.owner());
+    return OFFERED_PACKAGES.contains(type.getPackageName())
+        && words.contains(type.getSimpleName())
+        && words.contains(method.name());
   }
 
   private boolean isUsed(MemberUse method) {

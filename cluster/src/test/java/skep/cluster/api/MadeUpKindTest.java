@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static skep.cluster.api.SampleSwarm.request;
 
 import io.avaje.jsonb.Json;
+import java.lang.invoke.MethodHandles;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
@@ -72,7 +74,7 @@ class MadeUpKindTest {
     }
   }
 
-  private final Runnable forget = ObjectKind.add(Moon.KIND);
+  private final Runnable forget = register(Moon.KIND);
   private final FakeManager manager = new FakeManager(SampleSwarm.ledBy("n1"));
   private final FakeNode node = new FakeNode();
   private final SwarmApi api;
@@ -167,5 +169,20 @@ class MadeUpKindTest {
 
   private ApiResponse get(String path) {
     return api.handle(request("GET", path, "")).join();
+  }
+
+  /// Adds a kind to the private list `KnownKinds.all`, and returns the action that removes it.
+  private static Runnable register(ObjectKind<?> kind) {
+    try {
+      var holder = Class.forName("skep.model.KnownKinds");
+      var all =
+          MethodHandles.privateLookupIn(holder, MethodHandles.lookup())
+              .findStaticVarHandle(holder, "all", List.class);
+      var before = ObjectKind.all();
+      all.setVolatile(Stream.concat(before.stream(), Stream.of(kind)).toList());
+      return () -> all.setVolatile(before);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot reach the list of kinds", e);
+    }
   }
 }

@@ -48,6 +48,7 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
+import skep.model.StatusTexts;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -58,7 +59,6 @@ import skep.model.VolumeMove;
 import skep.model.Webhook;
 import skep.spec.BackupOptions;
 import skep.view.GroupView;
-import skep.view.NodeHealth;
 import skep.view.TaskHealth;
 
 /// What the history records of requests and failures, what it hides, and what it keeps.
@@ -420,7 +420,7 @@ class ChangeHistoryTest {
   void nodes_and_updates_that_fail_are_recorded_once() {
     create();
     for (var next : List.of(NodeState.DOWN, NodeState.DOWN, NodeState.READY)) {
-      pass(draft -> new Observations(draft, now).node("w1", next, NodeHealth.GOODBYE, ""));
+      pass(draft -> new Observations(draft, now).node("w1", next, StatusTexts.NODE_LEFT, ""));
     }
     var updating = UpdateStatus.updating(now, 1);
     var back = UpdateStatus.rollingBack(now, "");

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleRecords;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.SampleDeploys;
@@ -101,7 +102,7 @@ class ProjectPlacementTest {
     swarm.ask(
         new ControlRequest.CreateService(on("n1", World.spec("x", ServiceMode.replicated(1)))));
     up(
-        spec("migrate", 1).withMode(ServiceMode.job(1, 1)),
+        spec("migrate", 1).withMode(SampleRecords.jobMode(1, 1)),
         after("migrate", DependencyCondition.SERVICE_COMPLETED_SUCCESSFULLY, spec("db", 1, "data")),
         after("db", DependencyCondition.SERVICE_HEALTHY, spec("web", 1)));
     assertThat(swarm.places("migrate")).isEqualTo("n2");

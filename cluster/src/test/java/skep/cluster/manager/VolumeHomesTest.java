@@ -66,7 +66,7 @@ class VolumeHomesTest {
     assertThat(swarm.places("db")).isEqualTo("n2");
     swarm.deploy();
     swarm.deploy(
-        spec("renamed", 1, "data"), spec("job", 1, "data").withMode(ServiceMode.job(2, 2)));
+        spec("renamed", 1, "data"), spec("job", 1, "data").withMode(SampleRecords.jobMode(2, 2)));
     assertThat(swarm.places("renamed")).isEqualTo("n2");
     assertThat(swarm.places("job")).isEqualTo("n2 n2");
   }

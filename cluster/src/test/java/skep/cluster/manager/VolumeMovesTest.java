@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import skep.client.TransferRequest;
 import skep.cluster.transfer.TransferRules;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
@@ -30,7 +31,6 @@ import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.RegistryLogin;
 import skep.model.RetiredCopy;
-import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.ResourceLimits;
@@ -269,7 +269,7 @@ class VolumeMovesTest {
   @Test
   void a_running_job_is_waited_for() {
     runOnN2(DB);
-    swarm.deploy(DB, spec("dump", 1, "data").withMode(ServiceMode.job(1, 1)));
+    swarm.deploy(DB, spec("dump", 1, "data").withMode(SampleRecords.jobMode(1, 1)));
     move("n3");
     nodes.finishAll();
     assertThat(move().phase()).isEqualTo(MovePhase.WAITING);

@@ -32,6 +32,7 @@ import skep.cluster.api.JsonList;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.SampleSwarm;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Feature;
@@ -186,7 +187,8 @@ final class DemoTest {
     var document =
         yaml.isEmpty()
             ? "{}"
-            : JsonText.write(StackSpecs.read("shop", StackFile.of(yaml)).toValue());
+            : JsonText.write(
+                StackSpecs.read("shop", ProjectOptions.of(StackFile.of(yaml))).toValue());
     var id = "deploy-" + how + yaml.hashCode();
     var response = api(2).post("/skep/stacks/shop?" + how, document, id).body();
     return ModelJson.read(StackChanges.class, response).changes().stream()

@@ -36,6 +36,7 @@ import skep.client.ChangeHistory;
 import skep.client.StackDocument.StackChanges;
 import skep.cluster.Programs;
 import skep.cluster.StackFile;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.model.ModelJson;
 import skep.model.Service;
@@ -208,7 +209,8 @@ final class DockerClientsTest {
 
   /// What `skep stack diff` finds.
   private static List<String> differences(URI daemon, String yaml) throws Exception {
-    var document = JsonText.write(StackSpecs.read("shop", StackFile.of(yaml)).toValue());
+    var document =
+        JsonText.write(StackSpecs.read("shop", ProjectOptions.of(StackFile.of(yaml))).toValue());
     var response =
         ApiClient.unix(Path.of(daemon.getPath()))
             .post("/skep/stacks/shop?dryRun=1", document, "diff");

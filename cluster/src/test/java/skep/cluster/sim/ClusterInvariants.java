@@ -11,12 +11,12 @@ import skep.core.routing.IngressRouter;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
-import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.Service;
+import skep.model.ServiceRules;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -72,7 +72,7 @@ final class ClusterInvariants {
   }
 
   private static boolean isOfUp(Service service) {
-    return ComposeLabels.isMarked(service.labels());
+    return ServiceRules.of(service.labels()).usesProjectFiles();
   }
 
   private static boolean keepsTasks(Node node) {

@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.SampleDeploys;
 import skep.core.store.Batch;
@@ -98,7 +99,8 @@ final class SimOrder {
     if (!name.equals("migrate") && task.nodeId().isPresent() && !completed.contains(awaited)) {
       throw new AssertionError("%s starts before %s has completed".formatted(task.name(), awaited));
     }
-    if (isNew && state.service(task.serviceId()).flatMap(Service::servingSpec).isPresent()) {
+    if (isNew
+        && state.service(task.serviceId()).flatMap(it -> it.rollout().keptByHold()).isPresent()) {
       seen.add("old task during a hold");
     }
   }
@@ -137,7 +139,7 @@ final class SimOrder {
         List.of(
             service("web", "", "seed").withMode(ServiceMode.replicated(2)),
             service("seed", end(), "migrate")
-                .withMode(ServiceMode.job(1, 1))
+                .withMode(SampleRecords.jobMode(1, 1))
                 .withUpdateConfig(Optional.empty()),
             service("migrate", end(), ""));
     client.ask(
@@ -172,7 +174,8 @@ final class SimOrder {
   /// @param isLatest whether they must be of the last release
   Optional<String> whatIsMissing(boolean isLatest) {
     var web = web();
-    if (!isLatest && web.filter(w -> w.hold().isEmpty() || w.servingSpec().isPresent()).isEmpty()) {
+    if (!isLatest
+        && web.filter(w -> w.hold().isEmpty() || w.rollout().keptByHold().isPresent()).isEmpty()) {
       return Optional.empty();
     }
     var tasks = cluster.committed().tasksOfService(web.map(Service::id).orElse("")).values();

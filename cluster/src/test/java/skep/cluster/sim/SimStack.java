@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.cluster.engine.TaskContainer;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.SampleDeploys;
 import skep.core.store.Batch;
@@ -187,7 +188,7 @@ final class SimStack {
                 .withUpdateConfig(Optional.of(startFirst)),
             service("app", ServiceMode.replicated(1), "files"),
             service("worker", ServiceMode.replicated(1), "files", "queue"),
-            service("dump", ServiceMode.job(1, 1), "rows"),
+            service("dump", SampleRecords.jobMode(1, 1), "rows"),
             service("kv", ServiceMode.replicated(1 + random.nextInt(3)), "kv-{{.Task.Slot}}")));
   }
 

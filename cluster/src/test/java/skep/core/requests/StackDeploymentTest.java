@@ -24,6 +24,7 @@ import skep.cluster.manager.StoreException;
 import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.core.store.ClusterState;
 import skep.core.store.StoredObjects;
@@ -56,7 +57,7 @@ class StackDeploymentTest {
   }
 
   private CompletableFuture<String> submit(String stack, String yaml) throws ComposeException {
-    var value = StackSpecs.read(stack, StackFile.of(yaml)).toValue();
+    var value = StackSpecs.read(stack, ProjectOptions.of(StackFile.of(yaml))).toValue();
     var document =
         ModelJson.read(
             StackDocument.class, JsonText.write(value.with("networks", Value.nothing())));

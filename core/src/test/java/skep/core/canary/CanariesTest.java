@@ -32,8 +32,11 @@ import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.Canary;
 import skep.model.CanaryCounts;
+import skep.model.CanaryProgress;
+import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.CanaryRule;
 import skep.model.ClusterObject;
+import skep.model.Comparison;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Deployment;
@@ -254,7 +257,7 @@ final class CanariesTest {
     count(new CanaryCounts(requests, 1, 9 * requests, 0, Optional.empty()));
     after(30);
 
-    assertThat(of(changes).isUnjudged()).isEqualTo(requests == 3);
+    assertThat(isUnjudged(of(changes))).isEqualTo(requests == 3);
     assertThat(images("web")).containsExactly("web:2", "web:2");
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
     assertThat(rollout(changes).canary().orElseThrow().text()).startsWith(outcome);
@@ -618,7 +621,7 @@ final class CanariesTest {
 
     assertThat(images("web")).containsExactly("web:2");
     assertThat(of(changes).verdict()).isEqualTo(DeploymentVerdict.SUCCEEDED);
-    assertThat(of(changes).isUnjudged()).isEqualTo(isUnjudged);
+    assertThat(isUnjudged(of(changes))).isEqualTo(isUnjudged);
     assertThat(world.state().all(Trial.KIND)).isEmpty();
   }
 
@@ -697,5 +700,18 @@ final class CanariesTest {
     assertThatThrownBy(() -> up("5m", web(2)))
         .hasMessage("a canary needs a newer version of skep on n2");
     assertThat(images("web")).containsExactly("web:1", "web:1");
+  }
+
+  /// Whether the deployment has succeeded although too few visitors came to judge a service.
+  private static boolean isUnjudged(Deployment deployment) {
+    return deployment.verdict() == DeploymentVerdict.SUCCEEDED
+        && deployment.services().stream()
+            .flatMap(each ->
+                each
+                    .canary()
+                    .map(CanaryProgress::outcome)
+                    .or(() -> each.comparison().map(Comparison::outcome))
+                    .stream())
+            .anyMatch(CanaryOutcome.TOO_FEW_REQUESTS::equals);
   }
 }

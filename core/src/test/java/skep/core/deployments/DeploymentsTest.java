@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
+import skep.core.SampleRecords;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
@@ -405,7 +406,7 @@ final class DeploymentsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_new_version_waits_for_a_running_one_shot(boolean isJob) {
-    var mode = isJob ? ServiceMode.job(1, 1) : ServiceMode.replicated(1);
+    var mode = isJob ? SampleRecords.jobMode(1, 1) : ServiceMode.replicated(1);
     up(migrate(1).withMode(mode), migrated(1));
     later();
 

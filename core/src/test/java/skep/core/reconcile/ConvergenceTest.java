@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.base.testing.Seeds;
+import skep.core.SampleRecords;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
-import skep.model.ServiceMode;
 import skep.model.ServiceMode.JobMode;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -114,7 +114,7 @@ final class ConvergenceTest {
               world.service(
                   World.spec(
                       "j" + ++servicesMade,
-                      ServiceMode.job(1 + random.nextInt(3), random.nextInt(6))));
+                      SampleRecords.jobMode(1 + random.nextInt(3), random.nextInt(6))));
           default -> pick(onNodes()).forEach(id -> world.report(id, TaskState.COMPLETE, ""));
         }
       }

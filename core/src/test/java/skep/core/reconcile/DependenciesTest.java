@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleRecords;
 import skep.model.ClusterObject;
 import skep.model.Node.NodeState;
 import skep.model.Service;
@@ -108,7 +109,7 @@ final class DependenciesTest {
 
   @Test
   void a_slot_of_a_job_that_has_completed_twice_counts_once() {
-    runJob(ServiceMode.job(1, 2));
+    runJob(SampleRecords.jobMode(1, 2));
     var first = newest("db");
     world.nodeState(first.nodeId().orElseThrow(), NodeState.DOWN);
     world.run();

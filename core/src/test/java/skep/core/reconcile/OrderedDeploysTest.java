@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.SampleGroup;
+import skep.core.SampleRecords;
 import skep.core.orchestrator.RestartOrder;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.requests.ControlHandler;
@@ -174,7 +175,7 @@ final class OrderedDeploysTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void an_update_waits_for_this_version_of_a_one_shot_which_runs_once(boolean isJob) {
-    var mode = isJob ? ServiceMode.job(1, 1) : ServiceMode.replicated(1);
+    var mode = isJob ? SampleRecords.jobMode(1, 1) : ServiceMode.replicated(1);
     up(web(1), migrate(1).withMode(mode));
     later();
     assertThat(images("web")).isEmpty();
@@ -296,7 +297,7 @@ final class OrderedDeploysTest {
     later();
     assertThat(images("web")).containsExactly("web:1", "web:1");
     assertThat(service("web").previousSpec().map(ServiceSpec::taskTemplate))
-        .isEqualTo(service("web").servingSpec().map(ServiceSpec::taskTemplate));
+        .isEqualTo(service("web").rollout().keptByHold().map(ServiceSpec::taskTemplate));
   }
 
   @Test
@@ -423,7 +424,7 @@ final class OrderedDeploysTest {
   private static ServiceSpec report(int version) {
     return label(
         needs(spec("report", version), "migrate", SERVICE_COMPLETED_SUCCESSFULLY)
-            .withMode(ServiceMode.job(1, 1)),
+            .withMode(SampleRecords.jobMode(1, 1)),
         JobSchedule.LABEL,
         "0 * * * *");
   }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleRecords;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -72,7 +73,7 @@ final class PassTest {
 
   @Test
   void a_job_runs_a_few_tasks_at_a_time_until_all_have_completed() {
-    world.nodes("n1").service(World.spec("job", ServiceMode.job(2, 3)));
+    world.nodes("n1").service(World.spec("job", SampleRecords.jobMode(2, 3)));
     world.run();
     assertThat(world.state().tasks()).hasSize(2);
     world.report("t1", TaskState.COMPLETE, "");

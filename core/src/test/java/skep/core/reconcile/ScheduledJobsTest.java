@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleRecords;
 import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.Node.NodeState;
@@ -34,7 +35,7 @@ class ScheduledJobsTest {
 
   @Test
   void a_job_runs_at_its_time_and_not_when_it_is_created_or_changed() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     world.image("job", "job:2");
     world.run();
     assertThat(world.tasks()).isEmpty();
@@ -56,7 +57,7 @@ class ScheduledJobsTest {
 
   @Test
   void neither_a_new_leader_nor_a_clock_that_is_set_back_repeats_a_run() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(3);
     assertThat(world.reconcileAll()).isEmpty();
     end(TaskState.COMPLETE);
@@ -70,7 +71,7 @@ class ScheduledJobsTest {
 
   @Test
   void a_new_leader_makes_the_tasks_of_a_run_that_was_only_begun() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(3);
     world.remove(Task.KIND, "t1");
 
@@ -82,7 +83,7 @@ class ScheduledJobsTest {
 
   @Test
   void a_clock_that_was_a_year_ahead_does_not_stop_the_schedule() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(365 * 24);
     end(TaskState.COMPLETE);
     hours(-365 * 24);
@@ -93,7 +94,7 @@ class ScheduledJobsTest {
 
   @Test
   void missed_times_make_one_run() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(5 * 24);
     end(TaskState.COMPLETE);
 
@@ -103,7 +104,7 @@ class ScheduledJobsTest {
 
   @Test
   void a_run_outlasts_an_update_and_the_next_time_which_is_skipped() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(3);
     world.image("job", "job:2");
     hours(24);
@@ -118,7 +119,7 @@ class ScheduledJobsTest {
 
   @Test
   void a_failed_run_is_not_retried_and_fails_until_a_later_one_completes() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(3);
     end(TaskState.FAILED);
     hours(1);
@@ -132,7 +133,7 @@ class ScheduledJobsTest {
 
   @Test
   void each_run_has_its_own_attempts() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     var once = new RestartPolicy(RestartCondition.ANY, Optional.empty(), 1, Optional.empty());
     world.template("job", task -> task.withRestartPolicy(once));
     for (int day = 0; day < 2; day++) {
@@ -147,7 +148,7 @@ class ScheduledJobsTest {
 
   @Test
   void a_run_that_loses_its_node_has_failed() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(3);
     world.nodeState("n1", NodeState.DOWN);
     world.run();
@@ -162,7 +163,7 @@ class ScheduledJobsTest {
 
   @Test
   void no_rollback_is_suggested_for_a_failed_run() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(3);
     end(TaskState.FAILED);
     var broken = job().spec();
@@ -172,12 +173,12 @@ class ScheduledJobsTest {
     var health = ServiceHealth.of(fixed, row().tasks(), world.state()::node, world.now());
 
     assertThat(health.state()).isEqualTo(ServiceState.FAILING);
-    assertThat(UpdateBlame.explains(health)).isFalse();
+    assertThat(UpdateBlame.fitsUpdate(health)).isFalse();
   }
 
   @Test
   void earlier_runs_stay_up_to_the_history_limit() {
-    nightly(ServiceMode.job(1, 2));
+    nightly(SampleRecords.jobMode(1, 2));
     for (int day = 0; day < 8; day++) {
       hours(24);
       end(TaskState.COMPLETE);
@@ -202,13 +203,13 @@ class ScheduledJobsTest {
 
   @Test
   void a_stopped_job_ends_its_run_and_misses_nothing() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     hours(3);
-    world.update("job", spec -> spec.withMode(ServiceMode.job(1, 0)));
+    world.update("job", spec -> spec.withMode(SampleRecords.jobMode(1, 0)));
     hours(48);
     assertThat(ScheduleText.summary(status())).endsWith("stopped, schedule stopped");
 
-    world.update("job", spec -> spec.withMode(ServiceMode.job(1, 1)));
+    world.update("job", spec -> spec.withMode(SampleRecords.jobMode(1, 1)));
     world.run();
     assertThat(live()).isEmpty();
     assertThat(ScheduleText.next(status())).isEqualTo("2026-01-04 03:00");
@@ -216,7 +217,7 @@ class ScheduledJobsTest {
 
   @Test
   void a_job_that_gets_a_schedule_does_not_run_again() {
-    world.service(World.spec("job", ServiceMode.job(1, 1))).run();
+    world.service(World.spec("job", SampleRecords.jobMode(1, 1))).run();
     end(TaskState.COMPLETE);
     world.update("job", ScheduledJobsTest::atThree);
     world.run();
@@ -227,7 +228,7 @@ class ScheduledJobsTest {
 
   @Test
   void no_service_waits_for_a_scheduled_job() {
-    nightly(ServiceMode.job(1, 1));
+    nightly(SampleRecords.jobMode(1, 1));
     var condition = Map.of("job", DependencyCondition.SERVICE_COMPLETED_SUCCESSFULLY);
     world.service(
         World.spec("web", ServiceMode.replicated(1)).withDependsOn(new TreeMap<>(condition)));
@@ -286,7 +287,9 @@ class ScheduledJobsTest {
   /// Two tasks, one after the other.
   private void limited(String limit) {
     var labels = Map.of(JobSchedule.LABEL, "0 3 * * *", JobSchedule.TIME_LIMIT_LABEL, limit);
-    world.service(World.spec("job", ServiceMode.job(1, 2)).withLabels(new TreeMap<>(labels))).run();
+    world
+        .service(World.spec("job", SampleRecords.jobMode(1, 2)).withLabels(new TreeMap<>(labels)))
+        .run();
   }
 
   private static ServiceSpec atThree(ServiceSpec spec) {

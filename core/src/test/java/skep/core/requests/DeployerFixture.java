@@ -30,7 +30,6 @@ import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.Service;
-import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
@@ -151,7 +150,7 @@ abstract class DeployerFixture {
     ofContainer.putIfAbsent(ClusterObject.STACK_LABEL, labels.remove(ClusterObject.STACK_LABEL));
     return spec.withName(spec.name() + "-run-1")
         .withLabels(labels)
-        .withMode(ServiceMode.job(1, 1))
+        .withMode(SampleRecords.jobMode(1, 1))
         .withTaskTemplate(spec.taskTemplate().withContainerSpec(container.withLabels(ofContainer)));
   }
 

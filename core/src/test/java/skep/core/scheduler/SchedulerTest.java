@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import skep.core.reconcile.World;
 import skep.core.store.NodeReservations;
 import skep.model.GenericResource;
+import skep.model.GenericResource.Piece;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -70,7 +71,10 @@ final class SchedulerTest {
   }
 
   private static Node withGpus(String id, String... gpus) {
-    var named = Stream.of(gpus).map(gpu -> GenericResource.piece("gpu", gpu)).toList();
+    var named =
+        Stream.of(gpus)
+            .map(gpu -> new GenericResource(Optional.of(new Piece("gpu", gpu)), Optional.empty()))
+            .toList();
     var node = World.node(id);
     return node.withDescription(
         node.description().withResources(new Resources(4_000_000_000L, 8L << 30, named)));

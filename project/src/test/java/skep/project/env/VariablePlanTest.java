@@ -40,7 +40,7 @@ class VariablePlanTest {
             path ->
                 Optional.of(text.getBytes(UTF_8)).filter(_ -> path.equals("/shop/compose.yaml")));
     return ComposeApp.read(
-        ProjectOptions.of(source).withStored(_ -> new TreeMap<>(Map.of("V", value))));
+        ProjectOptions.of(source).withStored(_ -> new TreeMap<>(Map.of("V", value))), true);
   }
 
   private static ServiceSpec spec(Value spec) {

@@ -95,7 +95,7 @@ class BuildLineTest {
             path -> Optional.of(file).filter(_ -> path.equals("/a/c.yaml")));
     var stored = new TreeMap<>(Map.of("GIT_SSH_COMMAND", "x", "KEY", "y"));
     var build =
-        ComposeApp.read(ProjectOptions.of(source).withStored(_ -> stored))
+        ComposeApp.read(ProjectOptions.of(source).withStored(_ -> stored), true)
             .builds()
             .firstEntry()
             .getValue();

@@ -61,6 +61,6 @@ class BuildNodesTest {
             new TreeMap<>(),
             List.of(),
             path -> Optional.of(file).filter(_ -> path.equals("/shop/c.yaml")));
-    return BuildGraph.of(ComposeApp.read(ProjectOptions.of(source))).inOrder();
+    return BuildGraph.of(ComposeApp.read(ProjectOptions.of(source), true)).inOrder();
   }
 }

@@ -57,7 +57,8 @@ class RestorePlanTest {
             List.of(),
             path -> Optional.of(file.getBytes(UTF_8)).filter(_ -> path.equals("/p/compose.yaml")));
     return ProjectData.of(
-        SpecJson.read(ComposeApp.read(ProjectOptions.of(source)).specs()).values(), List.of(known));
+        SpecJson.read(ComposeApp.read(ProjectOptions.of(source), true).specs()).values(),
+        List.of(known));
   }
 
   private void snapshot(String id, boolean isDump, List<Node> nodes, String... volumes) {

@@ -27,11 +27,11 @@ import skep.core.store.StoreAction;
 import skep.model.Canary;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.Comparison;
-import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Maintenance;
 import skep.model.Service;
+import skep.model.ServiceRules;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Trial;
@@ -125,7 +125,7 @@ final class ReleaseOracle {
     var old =
         service(before, WEB).stream()
             // After `stack deploy`, the old tasks have no route.
-            .filter(web -> ComposeLabels.isMarked(web.labels()))
+            .filter(web -> ServiceRules.of(web.labels()).usesProjectFiles())
             .flatMap(web -> before.tasksOfService(web.id()).values().stream())
             .filter(task -> task.isLive() && !doomed.contains(image(task)))
             .toList();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject.Version;
 import skep.model.Middleware;
@@ -96,7 +97,8 @@ class PublicRoutesTest {
             new Source(
                 List.of(words[2]), home.toString(), environment, List.of(), PublicRoutesTest::read);
         try {
-          for (var service : StackSpecs.read("demo", source).services().values()) {
+          for (var service :
+              StackSpecs.read("demo", ProjectOptions.of(source)).services().values()) {
             var labels = new TreeMap<String, String>();
             service.get("Labels").fields().forEach((name, value) -> labels.put(name, value.text()));
             services.add(labels);

@@ -26,6 +26,7 @@ import skep.cluster.api.json.DockerType.MapOf;
 import skep.cluster.api.json.DockerType.ScalarType;
 import skep.cluster.api.json.DockerType.Struct;
 import skep.cluster.api.json.DockerType.Use;
+import skep.core.SampleRecords;
 import skep.core.requests.ControlException;
 import skep.model.ClusterSpec;
 import skep.model.ModelJson;
@@ -34,7 +35,6 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.PortConfig;
 import skep.model.Service;
-import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 
 class DockerJsonTest {
@@ -116,7 +116,7 @@ class DockerJsonTest {
   void what_a_job_leaves_out_has_dockers_defaults() {
     assertThat(web(",\"Mode\":{\"GlobalJob\":{}}").mode().word()).isEqualTo("global job");
     assertThat(web(",\"Mode\":{\"ReplicatedJob\":{\"MaxConcurrent\":3}}").mode())
-        .isEqualTo(ServiceMode.job(3, 3));
+        .isEqualTo(SampleRecords.jobMode(3, 3));
   }
 
   @Test
