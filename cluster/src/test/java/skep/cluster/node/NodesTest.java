@@ -120,8 +120,12 @@ abstract class NodesTest {
   }
 
   long running(String manager) {
+    return running(manager, "web");
+  }
+
+  long running(String manager, String service) {
     var state = state(manager);
-    return state.tasksOfService(state.serviceIds().getOrDefault("web", "")).values().stream()
+    return state.tasksOfService(state.serviceIds().getOrDefault(service, "")).values().stream()
         .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
         .count();
   }

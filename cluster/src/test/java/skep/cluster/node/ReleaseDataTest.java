@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.backup.BackupException;
+import skep.base.Directories;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.node.manager.SwarmAdmission;
 import skep.cluster.node.manager.SwarmBackups;
@@ -28,10 +28,12 @@ import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
 import skep.ingress.pem.CaException;
 import skep.model.ModelJson;
+import skep.model.Node.NodeRole;
 
 /// This build opens the state directory and the backup of each release, and writes their content
 /// back without the loss or change of a name or value. No daemon starts, so the certificates may
-/// have expired.
+/// have expired. [ReleasedSwarmsTest] starts daemons, and the other classes named `Released...Test`
+/// open a worker's remaining files, each in the package of their owner.
 class ReleaseDataTest {
   @TempDir Path directory;
 
@@ -84,22 +86,50 @@ class ReleaseDataTest {
     keepsAll(Files.readString(node.path().resolve("node.json")), ModelJson.write(saved));
   }
 
-  /// Opening a log may write to it, so each test works on a copy.
+  @ParameterizedTest
+  @MethodSource("skep.cluster.node.ReleaseData#all")
+  void the_worker_keeps_its_identity_and_its_managers(ReleaseData release)
+      throws IOException, CaException {
+    var node = release.copyWorker(directory);
+
+    var identity = NodeIdentity.load(node.certificates(), node.keys());
+    var saved = SavedNode.load(node.path());
+
+    assertThat(node.isMember()).isTrue();
+    assertThat(identity.role()).isEqualTo(NodeRole.WORKER);
+    assertThat(saved.isManager()).isFalse();
+    assertThat(saved.managersForAgent()).singleElement().asString().endsWith(".11:2377");
+    ReleaseData.assertWhole(release.path("worker/state/node.json"), saved);
+    if (release.level() >= 45) {
+      assertThat(release.path("worker/state/host-id")).hasContent(node.hostId());
+    }
+  }
+
+  /// A release that keeps another file needs a test that opens it, and then an entry here.
+  @ParameterizedTest
+  @MethodSource("skep.cluster.node.ReleaseData#all")
+  void a_test_opens_each_of_the_workers_files(ReleaseData release) throws IOException {
+    assertThat(Directories.list(release.path("worker/state")))
+        .map(file -> String.valueOf(file.getFileName()))
+        .isSubsetOf(
+            "access-log",
+            "certificates",
+            "data.key",
+            "files",
+            "host-id",
+            "images",
+            "ingress.json",
+            "ingress.json.host-ips",
+            "ingress.json.level-45",
+            "logs",
+            "node.json",
+            "overlay-clients.json",
+            "overlay.json",
+            "web-certificates");
+  }
+
   private StateDirectory copyState(ReleaseData release) throws IOException {
-    var source = release.path("state");
-    var copy = directory.resolve("state");
-    try (var paths = Files.walk(source)) {
-      for (var path : paths.toList()) {
-        Files.copy(path, copy.resolve(source.relativize(path)));
-      }
-    }
-    var acks = copy.resolve("raft/raft.ack.gz");
-    if (Files.exists(acks)) {
-      try (var unpacked = new GZIPInputStream(Files.newInputStream(acks))) {
-        Files.copy(unpacked, acks.resolveSibling("raft.ack"));
-      }
-    }
-    return new StateDirectory(copy);
+    return new StateDirectory(release.copy("state", directory.resolve("state")));
   }
 
   private static void keepsSnapshot(List<byte[]> chunks, ClusterState state) {
