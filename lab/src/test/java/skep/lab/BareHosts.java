@@ -127,6 +127,13 @@ record BareHosts(Lab lab) implements AutoCloseable {
     return host(number).exec("sh", "-c", LEFTOVERS).ok();
   }
 
+  /// The process id of each host's daemon.
+  List<String> daemons() {
+    return lab.hosts().stream()
+        .map(host -> host.exec("sh", "-c", "echo " + Skep.DAEMON).ok())
+        .toList();
+  }
+
   /// The jar that each host's daemon runs.
   List<String> jars() {
     return lab.hosts().stream()

@@ -27,6 +27,16 @@ record Release(int level) {
     return all().getLast();
   }
 
+  /// The newest release that cannot share a swarm with this build.
+  static Release beforeLast() {
+    return all().reversed().get(1);
+  }
+
+  /// Its number, such as `0.10.0`. All releases below level 44 call themselves 0.1.0.
+  String version() {
+    return Skep.versionOf(jar());
+  }
+
   /// Its jar, which the first call on a machine builds from git's history.
   Path jar() {
     return Path.of(Result.of(BUILD_TIMEOUT, List.of("./old-jar", Integer.toString(level))).ok());

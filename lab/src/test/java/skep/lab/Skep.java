@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -246,6 +247,21 @@ record Skep(Lab lab) {
       abort(jar + " is missing: run `./mvnw package` first");
     }
     return jar;
+  }
+
+  /// The number of this build's version, such as `0.11.0`.
+  static String version() {
+    return versionOf(jar());
+  }
+
+  static String versionOf(Path jar) {
+    var output = Result.of(SOON, launch(jar, "--version")).ok();
+    return Pattern.compile("\\d+\\.\\d+\\.\\d+")
+        .matcher(output)
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group();
   }
 
   /// The packaged program: launcher and jar in one file.

@@ -20,24 +20,26 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import skep.lab.SwarmSocket.NodeSeen;
 
-/// One swarm of three managers on Engine 20.10 is upgraded by hand from level 0 through a list of
-/// releases to this build. Containers and services stay, each release shares the swarm with this
-/// build and leads it, and this build opens the state directory and the backup of each.
+/// One swarm of three managers on Engine 20.10 is upgraded by hand from level 0, through a list of
+/// releases, to the last release. This build refuses the swarm until then. It then shares the swarm
+/// with the last release, takes it over, and restores the backup of each release. Containers and
+/// services stay throughout.
 ///
-/// | host | runs |
-/// |---|---|
-/// | h1 | each release in turn, and tasks from the first project on |
-/// | h2 | level 0 and then this build, and tasks all the time |
-/// | h3 | each release, and this build between any two of them; no tasks |
+/// h2 runs tasks all the time, h1 from the first project on, and h3 never.
 ///
 /// A subclass needs [OrderedSteps].
 abstract class UpgradeChain {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final Pattern TOKEN = Pattern.compile("\"Manager\":\"(SKEPTKN-[^\"]+)\"");
   private static final Pattern NAME = Pattern.compile("\"Spec\":\\{\"Name\":\"(web|kept-\\d+)\"");
+
+  private static final String CHECKSUMS =
+      "cd /var/lib/skep; find certificates raft data.key *.json -type f | sort | xargs sha256sum";
 
   /// A manager that no longer knew one of these would write a service back without it.
   private static final List<String> SETTINGS =
@@ -58,16 +60,16 @@ abstract class UpgradeChain {
   private final List<UpgradedProject> deployed = new ArrayList<>();
   private final Set<String> services = new TreeSet<>();
   private final Map<Release, Set<String>> backedUp = new LinkedHashMap<>();
-  private final List<Release> releases;
+  private final List<Release> earlier;
   private int briefCount;
 
-  /// @param releases in order, from level 0 to the last release
-  UpgradeChain(List<Release> releases) {
-    this.releases = releases;
+  /// @param earlier in order, from level 0 to [Release#beforeLast]
+  UpgradeChain(List<Release> earlier) {
+    this.earlier = earlier;
   }
 
-  final List<Release> releases() {
-    return releases;
+  final List<Release> earlier() {
+    return earlier;
   }
 
   @BeforeAll
@@ -90,64 +92,127 @@ abstract class UpgradeChain {
 
   @Order(1)
   @ParameterizedTest
-  @MethodSource("releases")
-  void a_release_and_this_build_lead_in_turn(Release release) {
-    var containers = hosts.containers();
-    if (release.level() == 0) {
-      restart(2, Skep.jar());
-      lead(2);
-      // The oldest release falls behind, and gets a snapshot from this build.
-      skep.stopDaemon(1);
-      IntStream.range(0, 60).forEach(_ -> writeBriefly());
-      writeUntilSnapshot(2);
-      start(1, release.jar());
-      lead(1);
-    } else {
-      skep.stopDaemon(3);
-      skep.shell(3, Skep.KILL_ALL); // The manual asks to stop the proxy of a node that goes back.
-      start(3, release.jar());
-      lead(2);
-      restart(1, release.jar());
-      lead(1);
-      writeUntilSnapshot(3);
+  @MethodSource("earlier")
+  void the_swarm_steps_through_an_earlier_release(Release release) {
+    if (release.level() > 0) {
+      upgradeAll(release);
     }
-    hosts.sh(3, "skep swarm backup --key-file /srv/key /srv/backup-" + release.level());
-    backedUp.put(release, Set.copyOf(services));
-    assertThat(hosts.containers()).isEqualTo(containers);
-    deployProject(release);
-
-    restart(3, Skep.jar());
-    lead(3);
-    if (release.level() < 2) {
-      hosts.await(3, "skep volume create data 2>&1 | grep 'version of skep on docker-node01$'");
-    }
-  }
-
-  private void deployProject(Release release) {
-    if (release.equals(first.release())) {
-      assertThat(deploy(first)).as("it lacks Compose's rules").contains("upgrade");
-    } else if (release.equals(ipv4.release())) {
-      assertThat(deploy(ipv4)).contains("_web is open on all addresses");
-    } else if (release.equals(last.release())) {
-      assertThat(deploy(last)).doesNotContain("warning");
-    }
-  }
-
-  private String deploy(UpgradedProject project) {
-    if (deployed.isEmpty()) {
-      hosts.sh(1, "skep node update --availability active docker-node01");
-    }
-    deployed.add(project);
-    return project.deploy();
+    backUp(release);
+    Stream.of(first, ipv4).filter(it -> it.release().equals(release)).forEach(this::deploy);
   }
 
   @Test
   @Order(2)
+  void this_builds_apply_refuses_the_earlier_swarm_and_changes_nothing(@TempDir Path home) {
+    awaitLevelOf(Release.beforeLast());
+    var containers = hosts.containers();
+    var daemons = hosts.daemons();
+
+    var refused =
+        Operator.at(home)
+            .skep("bootstrap", "apply", "--yes", hosts.login(1), hosts.login(2), hosts.login(3));
+
+    assertRefusal(refused);
+    assertThat(hosts.daemons()).isEqualTo(daemons);
+    assertThat(hosts.containers()).isEqualTo(containers);
+    IntStream.of(1, 2, 3).forEach(number -> hosts.sh(number, "test ! -e /opt/skep"));
+  }
+
+  @Test
+  @Order(3)
+  void a_manager_of_this_build_refuses_to_start_and_its_earlier_program_works_again() {
+    var containers = hosts.containers();
+    skep.stopDaemon(3);
+    var checksums = hosts.sh(3, CHECKSUMS);
+    hosts.install(3, Skep.jar());
+
+    assertRefusal(skep.run(3, "daemon"));
+
+    assertThat(hosts.sh(3, CHECKSUMS)).isEqualTo(checksums);
+    start(3, Release.beforeLast().jar());
+    lead(3);
+    assertThat(hosts.containers()).isEqualTo(containers);
+  }
+
+  /// A refusal names the swarm's version, this build's, and the release to step through.
+  private static void assertRefusal(Result result) {
+    var output = result.stdout() + result.stderr();
+    assertThat(result.exit()).as(output).isNotZero();
+    assertThat(output)
+        .contains(Release.beforeLast().version(), Skep.version(), Release.last().version());
+  }
+
+  @Test
+  @Order(4)
+  void the_swarm_reaches_the_last_release() {
+    upgradeAll(Release.last());
+    awaitLevelOf(Release.last());
+    backUp(Release.last());
+    deploy(last);
+  }
+
+  @Test
+  @Order(5)
+  void the_last_release_and_this_build_lead_in_turn_and_read_each_others_snapshots() {
+    var containers = hosts.containers();
+    restart(2, Skep.jar());
+
+    catchUpFromSnapshot(2, Release.last().jar());
+    catchUpFromSnapshot(1, Skep.jar());
+
+    assertThat(hosts.containers()).isEqualTo(containers);
+    lead(1);
+    last.deployCopyWithNewClient();
+  }
+
+  /// h3 falls behind the snapshot of `leader`, starts again with `jar`, and then leads.
+  private void catchUpFromSnapshot(int leader, Path jar) {
+    lead(leader);
+    skep.stopDaemon(3);
+    IntStream.range(0, 60).forEach(_ -> writeBriefly());
+    writeUntilSnapshot(leader);
+    start(3, jar);
+    lead(3);
+  }
+
+  /// Restarts one host after another with the release. Afterwards h1 leads.
+  private void upgradeAll(Release release) {
+    var containers = hosts.containers();
+    for (int number : List.of(3, 2, 1)) {
+      restart(number, release.jar());
+      lead(number);
+    }
+    assertThat(hosts.containers()).isEqualTo(containers);
+  }
+
+  private void awaitLevelOf(Release release) {
+    var level = Pattern.compile("\"SkepLevel\":" + release.level() + "\\b");
+    await(
+        "all nodes have reported level " + release.level(),
+        () -> level.matcher(skep.socket(1).exchange("GET", "/nodes", "")).results().count() == 3);
+  }
+
+  private void backUp(Release release) {
+    await("h3 lists " + services, () -> services(3).equals(services));
+    hosts.sh(3, "skep swarm backup --key-file /srv/key /srv/backup-" + release.level());
+    backedUp.put(release, Set.copyOf(services));
+  }
+
+  private void deploy(UpgradedProject project) {
+    if (deployed.isEmpty()) {
+      hosts.sh(1, "skep node update --availability active docker-node01");
+    }
+    deployed.add(project);
+    project.deploy();
+  }
+
+  @Test
+  @Order(6)
   void neither_the_last_upgrade_nor_the_next_up_replaces_a_task() {
     var containers = hosts.containers();
     restart(1, Skep.jar());
     lead(1);
-    hosts.await(1, "skep volume create data");
+    await("all nodes are ready", () -> skep.socket(1).nodes().stream().allMatch(NodeSeen::isReady));
 
     var outputs = deployed.parallelStream().map(UpgradedProject::upUnchanged).toList();
 
@@ -165,7 +230,7 @@ abstract class UpgradeChain {
   }
 
   @Test
-  @Order(3)
+  @Order(7)
   void the_projects_can_be_changed_also_by_the_client_of_the_last_release() {
     Stream.of(first, last).filter(deployed::contains).parallel().forEach(UpgradedProject::change);
 
@@ -177,14 +242,14 @@ abstract class UpgradeChain {
   }
 
   @Test
-  @Order(4)
-  void a_release_refuses_a_log_with_newer_features() {
+  @Order(8)
+  void an_earlier_release_refuses_the_log_of_this_build() {
     skep.stopDaemon(3);
     hosts.host(1).kill();
     hosts.host(2).kill();
 
-    for (int level : List.of(0, 1)) {
-      hosts.install(3, new Release(level).jar());
+    for (var release : List.of(new Release(0), Release.beforeLast())) {
+      hosts.install(3, release.jar());
       var refused = skep.run(3, "daemon");
       assertThat(refused.exit()).isNotZero();
       assertThat(refused.stderr())
@@ -193,7 +258,7 @@ abstract class UpgradeChain {
   }
 
   @Test
-  @Order(5)
+  @Order(9)
   void this_build_restores_the_backup_of_each_release() {
     hosts.sh(3, "find /var/lib/skep -mindepth 1 -delete");
     start(3, Skep.jar());
@@ -254,8 +319,7 @@ abstract class UpgradeChain {
     }
   }
 
-  /// Makes two commits. This build keeps 100 from before its snapshot for a follower that is
-  /// behind.
+  /// Makes two commits. A manager keeps 100 from before its snapshot for a follower that is behind.
   private void writeBriefly() {
     var name = "brief-" + briefCount++;
     var socket = skep.socket(2);

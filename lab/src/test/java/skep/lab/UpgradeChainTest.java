@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Tag;
 @OrderedSteps
 final class UpgradeChainTest extends UpgradeChain {
   UpgradeChainTest() {
-    super(Release.all());
+    super(Release.all().stream().filter(release -> !release.equals(Release.last())).toList());
   }
 }

@@ -53,25 +53,24 @@ record UpgradedProject(BareHosts hosts, Release release, String address) {
     return "shop" + release.level();
   }
 
-  /// Deploys it with the release, which must run on h1 and lead. Meanwhile this build's client
-  /// deploys and updates a copy.
-  ///
-  /// @return the warnings of this build's client
-  String deploy() {
+  /// Deploys it with the release, which must run on h1 and lead.
+  void deploy() {
     var file = FILE.replace("IMAGE", hosts.lab().image("nginx")).replace("ADDRESS", address);
     hosts.sh(1, "mkdir /srv/" + name());
     run("cat >compose.yaml <<'END'\n" + file + "END\n" + OTHER_FILES).ok();
     run("skep up").ok();
+  }
 
+  /// This build's client deploys and updates a copy, while the release leads.
+  void deployCopyWithNewClient() {
     var copy = "early" + release.level();
     var up = "PORT=%d %s up -p %s".formatted(port() + 1000, client(Skep.jar()), copy);
     var deployed = run(up);
     assertThat(deployed.ok()).contains(":" + (port() + 1000));
+    assertThat(deployed.stderr()).doesNotContain("warning");
     var updated = run("RELEASE=2 " + up);
-    // An earlier leader may name no order for a service whose tasks it replaces.
     assertThat(updated.ok() + updated.stderr()).contains("RELEASE").doesNotContain("no restart");
     awaitOneTask(copy + "_web");
-    return deployed.stderr();
   }
 
   /// Runs the first `up` after the upgrade, and returns its output.
