@@ -18,7 +18,7 @@ import skep.model.Volume.Marker;
 /// @param images of a [CopyAction#PULL]
 /// @param knownRounds the rounds of `copy` that the Raft log records. The copy's node refuses to
 ///   delete or supersede a round that is not among them
-/// @param checksRounds false while the log stores no rounds
+/// @param checksRounds whether the job compares the copy with the known rounds; false for a pull
 @Json
 public record CopyJob(
     @Json.Property("ID") String id,

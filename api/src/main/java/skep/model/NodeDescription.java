@@ -87,9 +87,7 @@ public record NodeDescription(
           if (path.tunnelKey().isEmpty()) {
             return "needs Linux 5.6 with WireGuard, and the package wireguard-tools";
           }
-          return path.isTunnelInKernel()
-              ? ""
-              : "has no WireGuard in its kernel, or an earlier version of skep";
+          return path.isTunnelInKernel() ? "" : "has no WireGuard in its kernel";
         })
         .orElse("cannot have overlay networks");
   }

@@ -10,7 +10,7 @@ import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 
 /// The only place where a decision reads the sentence of a status. It translates what the Engine
-/// says, and what versions of skep say that send no [TaskCause].
+/// says, and the statuses that earlier versions of skep stored without a [TaskCause].
 ///
 /// The texts here are those of released versions, and never change. The constants are for statuses
 /// that have no typed cause, whose producers must use them.

@@ -14,7 +14,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
-import skep.core.images.RegistryLogins;
 import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.TaskOrders;
@@ -187,7 +186,7 @@ final class NodeSession {
     var all = new ArrayList<Task>();
     for (var bound : tasks) {
       if (isAssigned(bound)) {
-        var task = RegistryLogins.forLevel(shown.apply(bound), description.level());
+        var task = shown.apply(bound);
         sentStates.put(task.id(), Sent.of(task));
         all.add(task);
       }
@@ -212,7 +211,7 @@ final class NodeSession {
           removed.add(id);
         }
       } else if (isAssigned(task)) {
-        var now = RegistryLogins.forLevel(shown.apply(task), description.level());
+        var now = shown.apply(task);
         var before = sentStates.put(id, Sent.of(now));
         if (before == null) {
           added.add(now);

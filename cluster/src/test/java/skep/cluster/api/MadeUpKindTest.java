@@ -1,6 +1,7 @@
 package skep.cluster.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static skep.cluster.api.SampleSwarm.request;
 
 import io.avaje.jsonb.Json;
@@ -19,16 +20,21 @@ import skep.base.testing.Await;
 import skep.client.SwarmEvent;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.users.UserEndpoints.LoginAccount;
+import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreCodec;
 import skep.core.store.StoreFsm;
+import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
+import skep.model.Feature;
 import skep.model.ModelJson;
+import skep.model.Node.NodeRole;
+import skep.model.NodeDescription;
 
 /// A kind of stored objects that is in this file only.
 class MadeUpKindTest {
@@ -56,6 +62,11 @@ class MadeUpKindTest {
     @Override
     public ObjectKind<Moon> kind() {
       return KIND;
+    }
+
+    @Override
+    public Feature feature() {
+      return phase.equals("blue") ? new Feature("a blue moon", Feature.LEVEL) : Feature.NONE;
     }
 
     @Override
@@ -117,6 +128,28 @@ class MadeUpKindTest {
     assertThat(names(after)).containsExactly("europa", "ganymede");
     assertThat(after.ids(Moon.KIND)).containsOnlyKeys("europa", "ganymede");
     assertThat(after.object(Moon.KIND, "m2").orElseThrow().secret()).isEqualTo("cheese");
+  }
+
+  @Test
+  void a_new_feature_is_refused_until_all_managers_know_it_and_then_raises_the_level() {
+    var previous = NodeDescription.ofLevel(Feature.OLDEST_LEVEL).withHostname("old");
+    var old = StoredObjects.node("m2", NodeRole.MANAGER).withDescription(previous);
+    var worker =
+        StoredObjects.node("w1", NodeRole.WORKER).withDescription(previous.withHostname("w1"));
+    var draft =
+        new Draft(
+            ClusterState.of(
+                1, Feature.OLDEST_LEVEL, List.of(StoredObjects.cluster(), old, worker)));
+    var handler = new ControlHandler(draft, Instant.EPOCH, () -> "id", manager.group());
+    var request = new ControlRequest.StoreResult(List.of(Moon.of("m3", "callisto", "blue")));
+
+    assertThatThrownBy(() -> handler.handle(request))
+        .hasMessageEndingWith("a blue moon needs a newer version of skep on old");
+    assertThat(draft.batch().level()).isEqualTo(Feature.OLDEST_LEVEL);
+
+    draft.put(old.withDescription(previous.withLevel(Feature.LEVEL)));
+    handler.handle(request);
+    assertThat(draft.batch().level()).isEqualTo(Feature.LEVEL);
   }
 
   @Test

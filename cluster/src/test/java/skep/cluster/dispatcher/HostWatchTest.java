@@ -6,8 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.manager.FakeStore;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.session.AgentMessage;
@@ -88,19 +86,14 @@ class HostWatchTest {
     assertThat(node().status().addr()).isEqualTo(RECORDED);
   }
 
-  @ParameterizedTest
-  @CsvSource({"45, 0", "46, 1"})
-  void a_copy_is_recorded_when_all_managers_know_the_field(int level, int recorded) {
-    var manager = StoredObjects.node("m2", NodeRole.MANAGER);
-    var draft = new Draft(store.state());
-    draft.put(manager.withDescription(manager.description().withLevel(level)));
-    store.write(draft.batch());
+  @Test
+  void a_copy_is_recorded() {
     var original = hello(RECORDED, RECORDED);
     hello(OTHER, OTHER);
     beat(original, true, 2);
 
     assertThat(refusal(hello(OTHER, OTHER)).isCopy()).isTrue();
-    assertThat(node().status().copies()).hasSize(recorded);
+    assertThat(node().status().copies()).hasSize(1);
   }
 
   @Test

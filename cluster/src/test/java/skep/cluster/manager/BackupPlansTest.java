@@ -34,7 +34,6 @@ import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.CopyLocation;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
@@ -299,9 +298,6 @@ class BackupPlansTest {
         .hasMessageContaining("does not mount");
     assertThatThrownBy(() -> sources.find("cache", "", BackupMethod.FROZEN))
         .hasMessageContaining("has no home");
-    swarm.level(Feature.VOLUME_BACKUPS.level() - 1, "n2");
-    assertThatThrownBy(() -> new BackupSources(swarm.facts()).find("data", "", BackupMethod.FROZEN))
-        .hasMessage("node n2 needs a newer version of skep");
   }
 
   @Test
@@ -562,15 +558,6 @@ class BackupPlansTest {
     assertThat(stored("cache").verification().orElseThrow().nextRun()).isEmpty();
   }
 
-  @Test
-  void an_older_node_is_not_asked_to_verify() {
-    schedule("data");
-    swarm.level(Feature.BACKUP_CHECKS.level() - 1, "n2");
-
-    assertThatThrownBy(() -> ask("data", new BackupChange.StartVerification(new TreeMap<>())))
-        .hasMessageContaining("n2 needs a newer version");
-  }
-
   /// Deploys a project in place that writes `/srv/app.db` and the volumes.
   private void inPlace(String stack, String node, String... volumes) {
     var site = new InPlaceSite(node, node, "/srv");
@@ -597,25 +584,6 @@ class BackupPlansTest {
             Optional.empty(),
             Optional.of(site),
             Optional.empty()));
-  }
-
-  @Test
-  void a_file_gets_its_plan_once_its_node_and_the_managers_know_files() {
-    inPlace("wiki", "n2");
-    swarm.level(Feature.FILE_BACKUPS.level() - 1, "n2");
-    assertThat(scheduled()).isEmpty();
-
-    swarm.level(Feature.LEVEL, "n2");
-    swarm.level(Feature.FILE_BACKUPS.level() - 1, "n1");
-    var status =
-        ModelJson.read(
-            ManagerStatus.class, "{\"Addr\": \"n1:2377\", \"Reachability\": \"reachable\"}");
-    swarm.change("n1", node -> node.withManagerStatus(Optional.of(status)));
-    assertThat(world.state().managersWithout(Feature.FILE_BACKUPS)).isNotEmpty();
-    assertThat(scheduled()).isEmpty();
-
-    swarm.level(Feature.LEVEL, "n1");
-    assertThat(scheduled()).containsExactly(FILE + " @hourly");
   }
 
   @Test

@@ -27,14 +27,12 @@ import skep.model.BackupRunBuilder;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
-import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.model.HostList;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
 import skep.model.Network;
-import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -314,14 +312,14 @@ class ChangeHistoryTest {
   }
 
   @Test
-  void nothing_is_recorded_before_all_managers_know_it_and_somebody_changes_something() {
-    pass(draft -> draft.put(StoredObjects.node("old", NodeRole.MANAGER)));
+  void nothing_is_recorded_before_somebody_changes_something() {
     create();
-    pass(draft -> draft.remove(Node.KIND, "old"));
+    pass(draft ->
+        state.all(HistoryEntry.KIND).keySet().forEach(id -> draft.remove(HistoryEntry.KIND, id)));
     pass(draft -> draft.put(failed("task: non-zero exit (1)")));
 
     assertThat(new Timeline(state).changesSince()).isEmpty();
-    assertThat(state.level()).isLessThan(Feature.HISTORY.level());
+    assertThat(state.all(HistoryEntry.KIND)).isEmpty();
 
     update(spec -> spec.withMode(ServiceMode.replicated(2)));
 

@@ -54,7 +54,7 @@ final class DataWorld {
   final World world = new World().nodes("n1", "n2", "n3");
   private final SortedMap<String, SortedMap<String, VolumeCopy>> disks = new TreeMap<>();
 
-  /// By node id. An Engine without one is of an earlier version.
+  /// By node id. An Engine without one reports none.
   final SortedMap<String, String> engineIds = new TreeMap<>();
 
   /// The rounds in each copy store, by node id.
@@ -211,25 +211,24 @@ final class DataWorld {
           .filter(task -> task.state() == TaskState.RUNNING)
           .flatMap(task -> facts().mounts(task).stream())
           .forEach(user ->
-              disk.putIfAbsent(user.volume(), SampleRecords.volumeCopy(user.use().storage())));
-      if (VolumeFacts.canReport(node)) {
-        for (var claim : NodeOrders.claims(world.state(), node.id())) {
-          disk.computeIfPresent(
-              claim.name(),
-              (_, copy) ->
-                  claim.state() != HomeState.MARKED
-                          && copy.marker().map(Marker::generation).orElse(0L)
-                              < claim.marker().generation()
-                      ? remarked(claim, copy)
-                      : copy);
-        }
-        new Observations(draft, world.now())
-            .volumes(
-                node.id(),
-                disk,
-                Optional.ofNullable(engineIds.get(node.id())),
-                Optional.ofNullable(stores.get(node.id())));
+              disk.putIfAbsent(
+                  user.volume(), new VolumeCopy(user.use().storage(), Optional.empty())));
+      for (var claim : NodeOrders.claims(world.state(), node.id())) {
+        disk.computeIfPresent(
+            claim.name(),
+            (_, copy) ->
+                claim.state() != HomeState.MARKED
+                        && copy.marker().map(Marker::generation).orElse(0L)
+                            < claim.marker().generation()
+                    ? remarked(claim, copy)
+                    : copy);
       }
+      new Observations(draft, world.now())
+          .volumes(
+              node.id(),
+              disk,
+              Optional.ofNullable(engineIds.get(node.id())),
+              Optional.ofNullable(stores.get(node.id())));
     }
     world.commit(draft);
   }

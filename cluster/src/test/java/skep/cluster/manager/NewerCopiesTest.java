@@ -19,8 +19,6 @@ import skep.core.volumes.RoundRules;
 import skep.model.ClusterInfo;
 import skep.model.ComposeLabels;
 import skep.model.CopyLocation;
-import skep.model.Feature;
-import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.RetiredCopy;
@@ -155,16 +153,6 @@ class NewerCopiesTest {
     swarm.redeploy("db");
     assertThat(swarm.places("db")).isEqualTo("n2");
     assertThat(nodes.jobs()).isEmpty();
-  }
-
-  @Test
-  void with_an_older_manager_no_rounds_are_stored_and_copies_are_still_dropped() {
-    swarm.change("n3", node -> node.withSpec(node.spec().withRole(NodeRole.MANAGER)));
-    swarm.level(Feature.VOLUME_ROUNDS.level() - 1, "n3");
-    nodes.goBack("n2", copy, "data", "wal");
-    standby("off");
-    assertThat(swarm.facts().copy("n2", "data").orElseThrow().rounds()).isEmpty();
-    assertThat(nodes.jobs().getFirst().checksRounds()).isFalse();
   }
 
   @Test

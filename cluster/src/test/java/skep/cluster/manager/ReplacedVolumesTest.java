@@ -20,10 +20,8 @@ import skep.core.requests.ControlRequest;
 import skep.core.volumes.BackupRuns;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.ManualState;
 import skep.model.ManualState.ManualPhase;
-import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.ServiceMode;
@@ -121,10 +119,6 @@ class ReplacedVolumesTest {
           disk.remove("data");
           swarm.engineIds.put("n2", "second");
         }
-        case "older-manager" -> {
-          swarm.change("n1", node -> node.withSpec(node.spec().withRole(NodeRole.MANAGER)));
-          swarm.level(Feature.REPLACED_VOLUMES.level() - 1, "n1");
-        }
         case "up-movable" -> {
           site(Optional.empty());
           set(DataWorld.spec("app_db", 1, "data", "wal"));
@@ -164,7 +158,6 @@ class ReplacedVolumesTest {
     "down lose-root create up, false",
     "down lose-root create up down up, false",
     "down unmount up, false",
-    "down older-manager create up, false",
     "down create up-movable, false"
   })
   void only_what_was_replaced_after_a_stop_on_purpose_is_accepted(String steps, boolean accepted) {

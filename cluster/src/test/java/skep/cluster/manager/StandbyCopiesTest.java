@@ -20,7 +20,6 @@ import skep.core.volumes.CopyJobs;
 import skep.model.BackupResultBuilder;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
-import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
@@ -186,15 +185,18 @@ class StandbyCopiesTest {
   }
 
   @Test
-  void older_nodes_get_no_copy() {
-    swarm.level(Feature.VOLUME_COPIES.level() - 1, "n1", "n3");
+  void a_copy_waits_for_another_node() {
+    for (var node : List.of("n1", "n3")) {
+      swarm.set(node, NodeState.DOWN);
+      swarm.ask(new ControlRequest.RemoveNode(node, true));
+    }
     start();
     assertThat(problems())
         .singleElement()
         .asString()
         .contains("no standby copy yet: no other node");
 
-    swarm.level(Feature.LEVEL, "n3");
+    swarm.world.nodes("n3");
     swarm.run();
     assertThat(jobs()).containsExactly("frozen-round n3");
   }

@@ -9,26 +9,20 @@ import skep.cluster.api.json.DockerJson;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.store.Draft;
 import skep.core.store.TaskReason;
-import skep.model.Feature;
-import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
-import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause;
 import skep.model.TaskCause.CauseKind;
 
-/// Causes in swarms of mixed versions. `DataWorld.run` fails if a task is rewritten without end.
+/// Stored causes of tasks. `DataWorld.run` fails if a task is rewritten without end.
 class TaskCausesTest {
-  private static final int OLD = Feature.TASK_CAUSES.level() - 1;
   private static final TaskCause LOST = TaskCause.of(CauseKind.CONTACT_LOST, "data");
 
   private final DataWorld data = new DataWorld();
 
-  private void given(int managerLevel) {
-    data.change("n3", node -> node.withSpec(node.spec().withRole(NodeRole.MANAGER)));
-    data.level(managerLevel, "n3");
+  private void given() {
     data.deploy(
         DataWorld.on("n1", DataWorld.spec("db", 1, "data")),
         DataWorld.where("node.labels.a==b", DataWorld.spec("web", 1)));
@@ -48,67 +42,38 @@ class TaskCausesTest {
   }
 
   @Test
-  void with_an_older_manager_nothing_is_stored_and_its_upgrade_changes_no_task() {
-    given(OLD);
+  void tasks_that_were_stored_without_causes_keep_their_meaning_and_are_not_rewritten() {
+    given();
     data.set("n1", NodeState.DOWN);
+    assertThat(task("db").status().storedCause()).contains(LOST);
 
+    data.world
+        .state()
+        .tasks()
+        .values()
+        .forEach(task -> data.world.put(task.withStatus(task.status().withoutCause())));
     var tasks = data.world.state().tasks();
-    assertThat(tasks.values()).allMatch(task -> task.status().storedCause().isEmpty());
+    data.run();
+
+    assertThat(data.world.state().tasks()).isEqualTo(tasks);
     assertThat(task("db").status().cause()).isEqualTo(LOST);
     assertThat(task("web").status().cause().kind()).isEqualTo(CauseKind.CONSTRAINTS);
-
-    data.level(Feature.LEVEL, "n3");
-    data.run();
-
-    assertThat(data.world.state().tasks()).isEqualTo(tasks);
-  }
-
-  @Test
-  void a_kill_is_stored_only_as_text_while_a_manager_does_not_know_its_cause() {
-    given(Feature.KILLED_TASKS.level() - 1);
-    var id = task("db").id();
-    var killed = TaskReason.of(CauseKind.KILLED, "", "10s");
-
-    report(
-        killed.in(TaskStatus.of(data.world.now(), TaskState.SHUTDOWN, StatusTexts.KILLED + "10s")));
-
-    var stored = data.world.state().task(id).orElseThrow().status();
-    assertThat(stored.storedCause()).isEmpty();
-    assertThat(stored.cause()).isEqualTo(killed.cause());
-  }
-
-  @Test
-  void stored_causes_keep_out_no_older_manager_or_worker() {
-    data.level(OLD, "n1");
-    given(Feature.LEVEL);
-    data.world.lowerLevel(OLD); // The deployment has raised it.
-    data.set("n1", NodeState.DOWN);
-
-    var tasks = data.world.state().tasks();
-    assertThat(task("db").status().storedCause()).contains(LOST);
-    assertThat(data.world.state().level()).isLessThanOrEqualTo(OLD);
-
-    data.level(OLD, "n3");
-    data.run();
-    assertThat(data.world.state().tasks()).isEqualTo(tasks);
-
     data.set("n1", NodeState.READY);
     assertThat(task("db").status().cause().kind()).isEqualTo(CauseKind.NONE);
   }
 
   @Test
-  void a_repeated_report_is_written_once_although_its_cause_is_not_stored() {
-    given(OLD);
+  void a_repeated_report_is_written_once() {
+    given();
     var status = TaskReason.of(CauseKind.OTHER, "odd").in(task("db").status());
 
     assertThat(report(status)).isTrue();
-    assertThat(task("db").status().storedCause()).isEmpty();
     assertThat(report(status)).isFalse();
   }
 
   @Test
   void an_agents_cause_is_stored_unless_it_is_too_large() {
-    given(Feature.LEVEL);
+    given();
     var running = task("db").status();
 
     report(TaskReason.of(CauseKind.OTHER, "large", "x".repeat(1 << 20)).in(running));
@@ -139,7 +104,7 @@ class TaskCausesTest {
 
   @Test
   void only_skeps_clients_get_the_cause() {
-    given(Feature.LEVEL);
+    given();
 
     assertThat(DockerJson.write(task("web"))).contains("\"SkepCause\":{\"Kind\":\"constraints\"");
     assertThat(DockerJson.writeForDocker(task("web"))).doesNotContain("SkepCause");

@@ -24,7 +24,6 @@ import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
 import skep.model.DevicePaths;
 import skep.model.DiscoveryRole;
-import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
@@ -286,19 +285,6 @@ class TiedServicesTest {
     assertThat(up(on("n2", APP), VPN)).contains("`skep restart vpn` brings them together");
     swarm.redeploy("vpn");
     assertThat(places("vpn", "app")).isEqualTo("n2 | n2");
-  }
-
-  @Test
-  void earlier_versions_never_get_a_task_with_a_shared_network() {
-    swarm.level(Feature.SHARED_NETWORKS.level() - 1, "n1");
-    up(APP, VPN);
-    assertThat(places("vpn", "app")).isEqualTo("n2 | n2");
-    swarm.level(Feature.SHARED_NETWORKS.level() - 1, "n3");
-    swarm.set("n2", Availability.DRAIN);
-    assertThat(swarm.places("vpn")).contains("must run with app");
-    swarm.level(Feature.SHARED_NETWORKS.level() - 1, "n2");
-    swarm.run();
-    assertThat(swarm.places("app")).contains("needs a newer version of skep");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static skep.cluster.manager.DataWorld.marked;
 import static skep.cluster.manager.DataWorld.on;
 import static skep.cluster.manager.DataWorld.spec;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,13 +15,13 @@ import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
 import skep.core.requests.NewEpoch;
 import skep.core.store.Draft;
-import skep.model.Feature;
 import skep.model.Limits;
-import skep.model.Node.Availability;
-import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.NodeVolumes;
 import skep.model.ServiceSpec;
+import skep.model.SlotNodes;
 import skep.model.Task.TaskState;
+import skep.model.Volume;
 
 /// Data that the log does not know: after an upgrade, a restore, or when a host joins again.
 class VolumeAdoptionTest {
@@ -28,17 +29,29 @@ class VolumeAdoptionTest {
   private final DataWorld swarm = new DataWorld();
   private final World world = swarm.world;
 
-  /// The database runs on n2, and no home can be stored.
-  private void beforeTheUpgrade() {
-    swarm.change("n1", node -> node.withSpec(node.spec().withRole(NodeRole.MANAGER)));
-    swarm.level(1, "n1", "n2", "n3");
+  private void runOnN2() {
     swarm.deploy(on("n2", DB));
     swarm.deploy(DB);
   }
 
-  private void upgrade(String... nodes) {
-    swarm.level(Feature.LEVEL, nodes);
-    swarm.run();
+  /// Leaves what the first release stored: no home, no list of volumes, no marker and no level.
+  private void asOfFirstRelease() {
+    var draft = new Draft(world.state());
+    for (var kind : List.of(Volume.KIND, NodeVolumes.KIND, SlotNodes.KIND)) {
+      world.state().all(kind).keySet().forEach(id -> draft.remove(kind, id));
+    }
+    world.commit(draft);
+    swarm.disk("n2").put("data", UNMARKED);
+    swarm.level(0, "n1", "n2", "n3");
+  }
+
+  /// The database was stopped before the upgrade, its node is down, and n3 has another copy.
+  private void stoppedOnAbsentNode() {
+    runOnN2();
+    swarm.deploy(spec("db", 0, "data"));
+    swarm.set("n2", NodeState.DOWN);
+    asOfFirstRelease();
+    swarm.disk("n3").put("data", UNMARKED);
   }
 
   private void recover() {
@@ -52,12 +65,13 @@ class VolumeAdoptionTest {
 
   @Test
   void the_node_of_a_running_task_becomes_the_home_and_other_copies_are_reported() {
-    beforeTheUpgrade();
+    runOnN2();
+    asOfFirstRelease();
     swarm.disk("n3").put("data", UNMARKED);
     var tasks = swarm.live("db");
-    upgrade("n1");
-    assertThat(swarm.homes("data")).containsExactly("n2");
-    upgrade("n3", "n2");
+    world.settle();
+    assertThat(swarm.homes("data")).as("before any report").containsExactly("n2");
+    swarm.run();
     assertThat(swarm.live("db")).isEqualTo(tasks);
     assertThat(swarm.facts().marker("n2", "data")).isPresent();
     assertThat(swarm.facts().otherCopies("data")).containsExactly("n3");
@@ -65,44 +79,25 @@ class VolumeAdoptionTest {
   }
 
   @Test
-  void while_a_manager_is_older_a_task_stays_with_its_data_and_nothing_new_is_written() {
-    beforeTheUpgrade();
-    upgrade("n2", "n3");
-    swarm.redeploy("db");
-    swarm.set("n2", Availability.DRAIN);
-    assertThat(swarm.places("db")).startsWith("volume data is on n2");
-    swarm.set("n2", Availability.ACTIVE);
-    swarm.deploy(DB, spec("a", 1, "new"), spec("b", 1, "new"));
-    assertThat(swarm.places("db")).isEqualTo("n2");
-    assertThat(swarm.places("a")).hasSize(2).isEqualTo(swarm.places("b"));
-    assertThat(world.state().level()).isLessThan(Feature.VOLUMES.level());
-  }
-
-  @Test
-  void an_older_worker_keeps_its_tasks_and_gets_no_new_home_if_another_node_can() {
-    beforeTheUpgrade();
-    upgrade("n1");
-    swarm.redeploy("db");
-    swarm.deploy(DB, spec("a", 1, "one"), spec("b", 1, "two"));
-    assertThat(swarm.places("db")).isEqualTo("n2");
-    assertThat(swarm.places("a")).isEqualTo("n1");
-    assertThat(swarm.places("b")).isEqualTo("n1");
-  }
-
-  @Test
   void a_stopped_service_waits_for_a_down_node_on_which_it_may_have_run() {
-    beforeTheUpgrade();
-    swarm.deploy(spec("db", 0, "data"));
-    swarm.disk("n3").put("data", UNMARKED);
-    swarm.set("n2", NodeState.DOWN);
-    upgrade("n1", "n3");
+    stoppedOnAbsentNode();
     swarm.deploy(DB, spec("fresh", 1, "new"));
     assertThat(swarm.places("db")).startsWith("volume data may be on n2 (down)");
     assertThat(swarm.places("fresh")).isEqualTo("n1");
     swarm.set("n2", NodeState.READY);
-    upgrade("n2");
     assertThat(swarm.places("db")).startsWith("volume data is on several nodes (n2, n3)");
     swarm.home("data", "n2", false);
+    assertThat(swarm.places("db")).isEqualTo("n2");
+  }
+
+  @Test
+  void a_down_node_that_has_never_reported_can_be_chosen_as_the_home() {
+    stoppedOnAbsentNode();
+    swarm.deploy(DB);
+    swarm.home("data", "n2", false);
+    assertThat(swarm.places("db")).startsWith("volume data is on n2, which is down");
+    assertThat(swarm.facts().prunable("data")).isEmpty();
+    swarm.set("n2", NodeState.READY);
     assertThat(swarm.places("db")).isEqualTo("n2");
   }
 

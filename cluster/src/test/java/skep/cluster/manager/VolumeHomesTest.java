@@ -511,17 +511,6 @@ class VolumeHomesTest {
   }
 
   @Test
-  void nothing_is_pruned_while_the_home_cannot_report_its_data() {
-    runOnN2(DB);
-    swarm.deploy();
-    swarm.level(1, "n3");
-
-    swarm.home("data", "n3", false);
-
-    assertThat(swarm.facts().prunable("data")).isEmpty();
-  }
-
-  @Test
   void services_of_a_stack_that_are_created_one_by_one_are_placed_together() {
     for (var service :
         List.of(

@@ -24,7 +24,6 @@ import skep.core.volumes.VolumeReports;
 import skep.model.ClusterObject.Version;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -102,18 +101,6 @@ class VolumeMovesTest {
 
     assertThat(move().phase()).isEqualTo(MovePhase.FAILED);
     assertThat(swarm.live("db")).isEqualTo(first);
-  }
-
-  @Test
-  void a_target_of_an_earlier_version_gets_no_pull_even_in_a_move_that_has_begun() {
-    runOnN2(DB);
-    move("n3");
-
-    swarm.level(Feature.COPY_IMAGES.level() - 1, "n3");
-    assertThat(nodes.jobs()).isEmpty();
-    swarm.run();
-
-    assertThat(nodes.jobs()).extracting(CopyJob::action).containsExactly(CopyAction.LIVE_ROUND);
   }
 
   @Test
@@ -290,8 +277,6 @@ class VolumeMovesTest {
           constraint | the constraint node.hostname==n2 of db excludes n3
           drained    | n3 takes no tasks
           down       | n3 is down
-          old target | n3 runs a version of skep that cannot copy volumes
-          old source | n2 runs a version of skep that cannot copy volumes
           no room    | n3 cannot take db.1 (insufficient resources
           per node   | service agent has its own volume wal on each of its nodes
           vanished   | n2 has not reported the data of volume wal
@@ -303,8 +288,6 @@ class VolumeMovesTest {
       case "constraint" -> swarm.deploy(on("n2", DB));
       case "drained" -> swarm.set("n3", Availability.DRAIN);
       case "down" -> swarm.set("n3", NodeState.DOWN);
-      case "old target" -> swarm.level(Feature.VOLUME_COPIES.level() - 1, "n3");
-      case "old source" -> swarm.level(Feature.VOLUME_COPIES.level() - 1, "n2");
       case "no room" ->
           swarm.change(
               "n3",

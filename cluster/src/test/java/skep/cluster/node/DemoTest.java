@@ -122,7 +122,7 @@ final class DemoTest {
         .filteredOn(task -> task.status().err().contains("limit of 8 MB of task specs"))
         .hasSize(2);
     assertThat(daemon(2).node().manager().orElseThrow().state().level())
-        .isGreaterThanOrEqualTo(Feature.LARGE_SWARMS.level());
+        .isGreaterThanOrEqualTo(Feature.OLDEST_LEVEL);
   }
 
   @Test

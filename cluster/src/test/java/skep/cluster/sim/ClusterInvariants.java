@@ -12,6 +12,7 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
 import skep.model.Feature;
+import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -31,9 +32,7 @@ final class ClusterInvariants {
       if (action instanceof StoreAction.Put(Task task)) {
         services.add(task.serviceId());
         none(TaskTransitions.violations(task));
-        if (after.managersWithout(Feature.TASK_CAUSES).isEmpty()) {
-          CauseChecks.checkProduced(task.status());
-        }
+        CauseChecks.checkProduced(task.status());
         before.task(task.id()).ifPresent(old -> none(TaskTransitions.violations(old, task)));
         before.task(task.id()).ifPresent(old -> noOutageFromDeploy(after, old, task));
       }

@@ -70,8 +70,7 @@ class ImageCopiesTest {
     var arm = node("c", NodeState.READY);
     draft.put(
         arm.withDescription(arm.description().withPlatform(new Platform("aarch64", "linux"))));
-    var old = node("d", NodeState.READY);
-    draft.put(old.withDescription(old.description().withLevel(1)));
+    draft.put(node("d", NodeState.DOWN));
 
     assertThat(ImageCopies.fetchers(draft.state())).containsExactly("e");
     assertThat(orders("e", List.of(), List.of()).fetch()).containsExactly(image.reference());

@@ -154,10 +154,7 @@ public final class AccessRules {
           rules.spec(stack, spec, built);
         }
       }
-      pushed.forEach(
-          ImageNames.belongToStacks(state)
-              ? name -> rules.build(new StackBuild(stack, name))
-              : rules::tag);
+      pushed.forEach(name -> rules.build(new StackBuild(stack, name)));
     }
     return rules.refusals.text();
   }
@@ -480,12 +477,6 @@ public final class AccessRules {
   private void image(Optional<PushedImage> old, Optional<PushedImage> now) {
     changed(old.map(PushedImage::tags), now.map(PushedImage::tags)).forEach(this::tag);
     changed(old.map(PushedImage::builds), now.map(PushedImage::builds)).forEach(this::build);
-    // While builds get swarm-wide tags, a push that leaves the tagging to its deployment needs the
-    // right to that tag too.
-    now.filter(_ -> !ImageNames.belongToStacks(held.before))
-        .filter(image -> image.heldUntil().isPresent() && !image.hasTag(image.name()))
-        .filter(image -> !image.heldUntil().equals(old.flatMap(PushedImage::heldUntil)))
-        .ifPresent(image -> tag(image.name()));
   }
 
   private static <T> Stream<T> changed(Optional<List<T>> old, Optional<List<T>> now) {

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.PushedImage.StackBuild;
 import skep.model.Service;
@@ -19,12 +18,6 @@ import skep.text.ImageName;
 ///
 /// @param stack empty for the services that belong to no stack
 public record ImageNames(ClusterState state, String stack) {
-
-  /// Whether the tags of builds belong to stacks. Until all managers support that, a build gets a
-  /// swarm-wide tag.
-  public static boolean belongToStacks(ClusterState state) {
-    return state.managersWithout(Feature.STACK_BUILDS).isEmpty();
-  }
 
   /// Returns the stack's own build with this name, or else the image with this swarm-wide tag.
   public Optional<PushedImage> find(String name) {

@@ -15,7 +15,7 @@ public final class MemberAddresses {
 
   /// Whether a live task of the member lacks one of these addresses, and no update will replace it.
   public static boolean needsNewTask(ClusterState state, Service service) {
-    var addresses = reserved(state, service).taskAddresses();
+    var addresses = reserved(service).taskAddresses();
     return ServiceCluster.nameOf(service.spec()).isPresent()
         && state.tasksOfService(service.id()).values().stream()
             .filter(task -> task.isLive() && !service.isOutdated(task, state::node))
@@ -23,9 +23,8 @@ public final class MemberAddresses {
   }
 
   /// The service with its addresses reserved for its next task, if it is a named member.
-  public static Service reserved(ClusterState state, Service service) {
-    if (ServiceCluster.nameOf(service.spec()).isEmpty()
-        || !NetworkAddresses.isSingle(state, service)) {
+  public static Service reserved(Service service) {
+    if (ServiceCluster.nameOf(service.spec()).isEmpty() || !NetworkAddresses.isSingle(service)) {
       return service;
     }
     return service.withEndpoint(service.endpoint().map(MemberAddresses::reserved));

@@ -18,7 +18,6 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.CopyFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
@@ -169,15 +168,12 @@ public final class NetworkAddresses {
     if (!service.spec().endpointSpec().mode().equals("vip")) {
       return ips;
     }
-    boolean isSingle = isSingle(state, service);
+    boolean isSingle = isSingle(service);
     var known =
         service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of()).stream()
             .filter(ip -> !ip.isOfTask() || (isSingle && !isLeftBehind(service, ip)))
             .toList();
-    Optional<Boolean> ofTask =
-        isSingle && state.managersWithout(Feature.OWN_ADDRESSES).isEmpty()
-            ? Optional.of(true)
-            : Optional.empty();
+    Optional<Boolean> ofTask = isSingle ? Optional.of(true) : Optional.empty();
     for (var id : service.spec().taskTemplate().networkIds()) {
       var old = known.stream().filter(ip -> ip.networkId().equals(id)).findFirst();
       var fixed = isSingle ? fixed(service.spec().taskTemplate(), id) : List.<String>of();
@@ -205,12 +201,11 @@ public final class NetworkAddresses {
 
   /// Whether the service never runs two containers at once. In place it also stays on one node,
   /// whose Engine would refuse to start a second container with the same address.
-  static boolean isSingle(ClusterState state, Service service) {
+  static boolean isSingle(Service service) {
     var mode = service.spec().mode();
     boolean stopsFirst =
         ServiceCluster.isMember(service)
-            ? state.managersWithout(Feature.MEMBER_ADDRESSES).isEmpty()
-            : service.rules().usesEngineNetworks() && UpdateOrder.alwaysStopsFirst(service);
+            || (service.rules().usesEngineNetworks() && UpdateOrder.alwaysStopsFirst(service));
     return stopsFirst
         && !service.labels().containsKey(ComposeLabels.ASKS_VIP)
         && mode.isReplicated()
@@ -234,7 +229,7 @@ public final class NetworkAddresses {
   /// @param service of the task, with the addresses that this pass has given it
   /// @throws NoneFree when a network is full
   List<NetworkAttachment> attachments(Task task, Optional<Service> service) throws NoneFree {
-    var lent = service.filter(it -> isSingle(state, it)).map(Service::taskAddresses);
+    var lent = service.filter(NetworkAddresses::isSingle).map(Service::taskAddresses);
     var attachments = new ArrayList<NetworkAttachment>();
     for (var id : task.spec().networkIds()) {
       var own = new ArrayList<>(fixed(task.spec(), id));

@@ -6,7 +6,6 @@ import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.HostRouting;
 import skep.model.Network;
 import skep.model.NetworkMtu;
@@ -22,7 +21,7 @@ public final class NetworkUpgrade implements Reconciler {
     var plan = new PlanBuilder();
     var state = inputs.state();
     for (var network : state.all(Network.KIND).values()) {
-      if (network.storedMtu().isEmpty() && state.managersWithout(Feature.NETWORK_MTU).isEmpty()) {
+      if (network.storedMtu().isEmpty()) {
         mtuInUse(state, network)
             .ifPresent(mtu ->
                 plan.put(

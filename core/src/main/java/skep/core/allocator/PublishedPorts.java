@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.PortConfig;
 import skep.model.RunState;
 import skep.model.Service;
@@ -48,18 +47,13 @@ public final class PublishedPorts {
   /// is stopped on purpose, as under Docker Compose; an update, a restart or a crash frees nothing.
   /// The allocator stores the result in [Service#ports], which the ingress and the clients follow.
   public static boolean areHeld(ClusterState state, Service service) {
-    if (!service.rules().keepsContainer() || !canFree(state)) {
+    if (!service.rules().keepsContainer()) {
       return true;
     }
     var live = state.tasksOfService(service.id()).values().stream().filter(Task::isLive).toList();
     return live.isEmpty()
         ? !RunState.of(service).isScaledToZero()
         : !live.stream().allMatch(Task::isStoppedOnPurpose);
-  }
-
-  /// An older leader would give a freed port to both of the services that ask for it.
-  private static boolean canFree(ClusterState state) {
-    return state.managersWithout(Feature.FREED_PORTS).isEmpty();
   }
 
   /// The first port that `service` requests, and that another service has or is about to get.
@@ -106,8 +100,7 @@ public final class PublishedPorts {
 
   /// The requested ports that the allocator has given to other services.
   static List<Conflict> lost(ClusterState state, Service service) {
-    var found = conflicts(state, service, PublishedPorts::allocated);
-    return found.isEmpty() || canFree(state) ? found : List.of();
+    return conflicts(state, service, PublishedPorts::allocated);
   }
 
   /// Allocates the ports of `service`. Requested numbers are kept. Other ports of ingress mode keep

@@ -30,16 +30,12 @@ public final class Canaries {
   /// @param completeAt every node has reported its requests until then. Only this ends a canary,
   ///   because the clock also runs while nobody looks
   public static Optional<Canary> counted(
-      ClusterState state,
-      Canary canary,
-      CanaryCounts counts,
-      Optional<Instant> completeAt,
-      Instant now) {
+      Canary canary, CanaryCounts counts, Optional<Instant> completeAt, Instant now) {
     var progress = canary.progress();
     boolean isNews = counts.total() > progress.counts().total();
     int percent = progress.rule().percent();
     var outcome = CanaryJudge.outcome(counts, percent);
-    var shown = Trials.canStore(state) ? counts : counts.withVisitors(Optional.empty());
+    var shown = counts;
     if (outcome != CanaryOutcome.FAILED && counts.total() < progress.counts().total()) {
       shown = progress.counts();
       if (shown.visitors().isPresent()) {

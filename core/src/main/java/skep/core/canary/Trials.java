@@ -10,7 +10,6 @@ import skep.model.Canary;
 import skep.model.ClusterObject.Version;
 import skep.model.Comparison;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Feature;
 import skep.model.RolloutState;
 import skep.model.Service;
 import skep.model.Task;
@@ -23,14 +22,6 @@ public final class Trials {
   public static final Duration DOUBT_TIME = Duration.ofSeconds(30);
 
   private Trials() {}
-
-  public static boolean canStore(ClusterState state) {
-    return state.managersWithout(Feature.TRIALS).isEmpty();
-  }
-
-  public static boolean canStoreEvidence(ClusterState state) {
-    return state.managersWithout(Feature.RELEASE_EVIDENCE).isEmpty();
-  }
 
   /// The service's rollout with its canary and trial, which [Service#rollout] lacks.
   public static ManagedRollout of(ClusterState state, Service service) {

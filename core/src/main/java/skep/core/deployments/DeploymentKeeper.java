@@ -198,9 +198,7 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
       next = member.judged(next);
       member.recoveryEndsAt().ifPresent(time -> plan.wakeAt(rollout.id(), time));
     }
-    if (Trials.canStore(after)) {
-      next = next.withDeadline(judge.startDeadline(next));
-    }
+    next = next.withDeadline(judge.startDeadline(next));
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
     return next;
   }

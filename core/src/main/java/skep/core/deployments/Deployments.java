@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.base.Hashes;
-import skep.core.canary.Trials;
 import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.revisions.RevisionKeeper;
 import skep.core.revisions.RevisionTrust;
@@ -28,7 +27,6 @@ import skep.model.Deployment.PriorState;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.DeploymentBuilder;
-import skep.model.Feature;
 import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
 import skep.model.Service;
@@ -180,9 +178,7 @@ public final class Deployments {
     boolean isRepeated =
         ReleaseCrashes.of(before, service)
             .anyMatch(it -> it.rollout().specVersion().equals(service.specVersion()));
-    return (isOwnCommand || isRepeated)
-            && service.rules().triesNewVersions()
-            && before.managersWithout(Feature.CRASHES).isEmpty()
+    return (isOwnCommand || isRepeated) && service.rules().triesNewVersions()
         ? Optional.of(ReleaseCrashes.priorState(before.tasksOfService(service.id()).values(), now))
         : Optional.empty();
   }
@@ -196,7 +192,7 @@ public final class Deployments {
   private static Optional<UrlCheck> urlCheck(
       ClusterState state, String stack, List<Service> services, VisitorTerms terms) {
     boolean hasUrl = UrlTargets.hasUrl(state, Revisions.servicesOf(state, stack));
-    return hasUrl && terms.urlTimeout().isPositive() && Trials.canStore(state)
+    return hasUrl && terms.urlTimeout().isPositive()
         ? Optional.of(
             UrlCheck.of(services.stream().map(Service::name).toList(), terms.urlTimeout()))
         : Optional.empty();
@@ -233,9 +229,8 @@ public final class Deployments {
   public static void sign(Draft draft, List<StoreAction> actions, Author author, String requestId) {
     for (var action : actions) {
       if (action instanceof StoreAction.Put(Deployment deployment)) {
-        boolean isKnown = draft.state().managersWithout(Feature.DEPLOYMENT_REQUESTS).isEmpty();
-        var request = isKnown ? Optional.of(hash(requestId)) : Optional.<String>empty();
-        draft.put(deployment.withAuthor(Optional.of(author)).withRequest(request));
+        draft.put(
+            deployment.withAuthor(Optional.of(author)).withRequest(Optional.of(hash(requestId))));
       }
     }
   }

@@ -34,7 +34,7 @@ public record OneShotProgress(boolean isComplete, Optional<TaskHealth> failed, b
     var mode = service.spec().mode();
     long wanted = mode.isReplicated() ? mode.replicas() : Math.max(1, slots.size());
     var failed = open.stream().flatMap(List::stream).filter(TaskHealth::isFailed).findFirst();
-    // An older leader restarts a one-shot that is to run once.
+    // Stored tasks may include a restart of such a one-shot by an earlier version of skep.
     boolean isOnce = ComposeOrder.of(service.spec()).role() == OrderRole.ONCE;
     boolean hasEnded =
         open.stream()

@@ -20,7 +20,6 @@ import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.model.ClusterObject;
 import skep.model.Comparison;
 import skep.model.ComposeOrder;
-import skep.model.Feature;
 import skep.model.StatusTexts;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlBaseline;
@@ -53,7 +52,7 @@ record ReleaseResult(
       Canaries.open(state, service.id(), service.specVersion())
           .flatMap(it ->
               Canaries.counted(
-                  state, it, seen.judgedSides(), endsCanaries ? completeAt : Optional.empty(), now))
+                  it, seen.judgedSides(), endsCanaries ? completeAt : Optional.empty(), now))
           .ifPresent(changes::add);
       var rollout = Trials.of(state, service);
       rollout
@@ -135,13 +134,9 @@ record ReleaseResult(
     };
   }
 
-  private UrlCheck withBaselines(UrlCheck check, List<UrlBaseline> baselines) {
-    boolean storesOutages = state.managersWithout(Feature.DOWN_URLS).isEmpty();
-    boolean storesResponses = state.managersWithout(Feature.URL_STATUSES).isEmpty();
+  private static UrlCheck withBaselines(UrlCheck check, List<UrlBaseline> baselines) {
     var kept =
         baselines.stream()
-            .map(it -> storesOutages ? it : it.withWasDown(false).withFailure(Optional.empty()))
-            .map(it -> storesResponses ? it : it.withResponse(Optional.empty()))
             .filter(it ->
                 it.requests() > 0
                     || it.isFailing()
@@ -149,9 +144,7 @@ record ReleaseResult(
                     || it.hasOutage()
                     || it.response().isPresent())
             .toList();
-    return baselines.isEmpty() || !Trials.canStoreEvidence(state)
-        ? check
-        : check.withBaselines(kept);
+    return baselines.isEmpty() ? check : check.withBaselines(kept);
   }
 
   /// Whether the old tasks of all likely causes serve on: of the service that has shown the fault,

@@ -46,7 +46,7 @@ public record DeviceNeeds(List<String> required, List<String> wanted, List<Strin
     return List.of("", "nvidia").contains(request.get("Driver").text());
   }
 
-  /// A node that reports no devices, such as one with an earlier version, may have them.
+  /// A node whose stored description lists no devices may have them.
   public boolean allows(Node node) {
     var devices = node.description().devices();
     return required.stream()

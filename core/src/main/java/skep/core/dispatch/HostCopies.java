@@ -6,17 +6,16 @@ import java.util.TreeSet;
 import skep.core.store.Draft;
 import skep.core.volumes.HomeUpdates;
 import skep.core.volumes.VolumeFacts;
-import skep.model.Feature;
 
 /// Keeps the addresses of a node's copies in its status, where every manager finds them.
 public final class HostCopies {
   private HostCopies() {}
 
-  /// Records that a copy has appeared or gone. Nothing is written while a manager would drop it.
+  /// Records that a copy has appeared or gone.
   public static void record(
       Draft draft, String nodeId, String address, boolean isPresent, Instant now) {
     var node = draft.state().node(nodeId).orElse(null);
-    if (node == null || !draft.state().managersWithout(Feature.HOST_COPIES).isEmpty()) {
+    if (node == null) {
       return;
     }
     var copies = new TreeSet<>(node.status().copies());

@@ -66,7 +66,7 @@ public final class NodeTasks {
     return new TaskOrders(
         StopOrder.isMarked(state, task),
         HealthOrder.of(state, service, task),
-        ContainerOrders.outlivesStop(state, service),
+        ContainerOrders.appliesTo(service),
         ContainerNames.of(state, service, task),
         ContainerLabels.files(task, state.object(StackOrigin.KIND, service.stack())),
         SourceAddresses.maskedTargets(service, task),

@@ -2,9 +2,7 @@ package skep.core.firewall;
 
 import java.util.List;
 import java.util.Optional;
-import skep.core.store.ClusterState;
 import skep.model.DatabasePorts;
-import skep.model.Feature;
 import skep.model.PortConfig;
 import skep.model.Service;
 
@@ -16,28 +14,26 @@ public final class OpenedDatabases {
   private OpenedDatabases() {}
 
   /// Returns the new service as it is to be stored.
-  public static Service created(ClusterState state, Service service) {
-    return keeping(state, service, List.of());
+  public static Service created(Service service) {
+    return keeping(service, List.of());
   }
 
   /// Returns the changed service as it is to be stored. The open ports of the previous spec stay in
   /// the list, because a failed update returns to that spec.
-  public static Service changed(ClusterState state, Service before, Service after) {
+  public static Service changed(Service before, Service after) {
     var opened =
         DatabasePorts.exposed(before.spec()).stream()
             .filter(port -> !before.leavesClosed(port))
             .map(PortConfig::target)
             .distinct()
             .toList();
-    return keeping(state, after, opened);
+    return keeping(after, opened);
   }
 
-  private static Service keeping(ClusterState state, Service service, List<String> opened) {
+  private static Service keeping(Service service, List<String> opened) {
     boolean isNeeded =
         service.openedDatabasePorts().isPresent()
             || !DatabasePorts.exposed(service.spec()).isEmpty();
-    return isNeeded && state.managersWithout(Feature.DATABASE_PORTS).isEmpty()
-        ? service.withOpenedDatabasePorts(Optional.of(opened))
-        : service;
+    return isNeeded ? service.withOpenedDatabasePorts(Optional.of(opened)) : service;
   }
 }

@@ -12,7 +12,6 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Access;
 import skep.model.Deployment;
-import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.model.HistoryEntry.EntryType;
@@ -47,9 +46,6 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
   /// @param actions those of the request, which are in `draft`
   public void record(Draft draft, List<StoreAction> actions) {
     var after = draft.state();
-    if (!after.managersWithout(Feature.HISTORY).isEmpty()) {
-      return;
-    }
     var entries = entries(after, actions.stream().filter(each -> !isInternal(each)).toList());
     if (entries.isEmpty()) {
       var internal =

@@ -15,7 +15,6 @@ import skep.core.store.Draft;
 import skep.core.store.StoreAction;
 import skep.core.volumes.ReplacedVolumes;
 import skep.model.Deployment;
-import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
@@ -65,7 +64,7 @@ public final class FailureRecorder {
     this.now = now;
   }
 
-  /// Records nothing before the first change: an upgrade alone must not raise the log's level.
+  /// Records nothing before the first change: the history begins with that change.
   ///
   /// @param before the state after the requests of the pass
   public static void record(ClusterState before, Draft draft, Instant now) {
@@ -221,10 +220,9 @@ public final class FailureRecorder {
         };
     var action = deployment.verdict().wire().replace('-', ' ');
     var entry =
-        HistoryEntry.of(now, type, deployment, action, details).withAuthor(deployment.author());
-    if (after.managersWithout(Feature.RELEASE_ENTRIES).isEmpty()) {
-      entry = entry.withStartedAt(Optional.of(deployment.startedAt()));
-    }
+        HistoryEntry.of(now, type, deployment, action, details)
+            .withAuthor(deployment.author())
+            .withStartedAt(Optional.of(deployment.startedAt()));
     HistorySeries.DEPLOYMENTS.append(draft, entry);
   }
 

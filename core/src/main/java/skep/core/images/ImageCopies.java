@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.ImageSync.ImageOrders;
 import skep.model.ImageSync.ImageReport;
 import skep.model.Node;
@@ -61,7 +60,6 @@ public final class ImageCopies {
     var able =
         state.nodes().values().stream()
             .filter(node -> NodeAbility.of(node).takesWork() && variant.runsOn(node))
-            .filter(node -> node.description().level() >= Feature.PUSHED_IMAGES.level())
             .filter(node -> !variant.nodes().contains(node.id()))
             .sorted(
                 Comparator.comparing((Node node) -> !expecting.contains(node.id()))

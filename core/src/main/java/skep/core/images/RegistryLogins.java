@@ -5,7 +5,6 @@ import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.PullOptions;
-import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.RegistryLogin;
 import skep.model.Task;
@@ -32,16 +31,6 @@ public final class RegistryLogins {
         .filter(_ -> !task.state().isTerminal())
         .map(login -> task.withSpec(withLogin(task.spec(), login.registryAuth())))
         .orElse(task);
-  }
-
-  /// The result of [#forNode] for a node of this feature level. Earlier ones take only one login.
-  public static Task forLevel(Task task, int level) {
-    var container = task.spec().containerSpec();
-    if (level >= Feature.LOGIN_CHECKS.level() || container.pullOptions().isEmpty()) {
-      return task;
-    }
-    var first = Optional.of(new PullOptions(inOrder(container).getFirst()));
-    return task.withSpec(task.spec().withContainerSpec(container.withPullOptions(first)));
   }
 
   /// Adds a login to try after the spec's own, which is from `--with-registry-auth`.

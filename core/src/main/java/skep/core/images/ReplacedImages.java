@@ -3,7 +3,6 @@ package skep.core.images;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.core.store.Draft;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.Task;
@@ -34,11 +33,8 @@ public final class ReplacedImages {
     var state = draft.state();
     var id = change(stored, reported.image());
     var service = state.service(stored.serviceId());
-    int level = stored.nodeId().flatMap(state::node).map(it -> it.description().level()).orElse(0);
     if (id.isEmpty()
-        || service.filter(it -> it.rules().keepsContainer() && !it.spec().runsToEnd()).isEmpty()
-        || level < Feature.REPLACED_IMAGES.level()
-        || !state.managersWithout(Feature.REPLACED_IMAGES).isEmpty()) {
+        || service.filter(it -> it.rules().keepsContainer() && !it.spec().runsToEnd()).isEmpty()) {
       return;
     }
     var tasks = state.tasksOfService(stored.serviceId()).values().stream();

@@ -20,7 +20,6 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
@@ -179,17 +178,14 @@ public final class NoticeReconciler {
   }
 
   /// Records the volumes that have a backup schedule or a standby copy. A volume also has a
-  /// schedule if the backup of another volume includes it. Nothing is recorded until all managers
-  /// support these entries, because an older leader would take them for problems that have ended.
+  /// schedule if the backup of another volume includes it.
   private void noteProtections() {
-    if (state.managersWithout(Feature.BACKUP_METHODS).isEmpty()) {
-      var plans = new BackupSources(new VolumeFacts(state)).plans();
-      plans.remove(VolumeBackup.OF_SWARM);
-      plans.values().removeIf(all -> all.stream().allMatch(plan -> plan.schedule().isEmpty()));
-      plans.keySet().forEach(name -> troubles.put("backup-schedule/" + name, PROTECTED));
-      for (var standby : state.all(Standby.KIND).values()) {
-        standby.volumes().keySet().forEach(name -> troubles.put("standby-copy/" + name, PROTECTED));
-      }
+    var plans = new BackupSources(new VolumeFacts(state)).plans();
+    plans.remove(VolumeBackup.OF_SWARM);
+    plans.values().removeIf(all -> all.stream().allMatch(plan -> plan.schedule().isEmpty()));
+    plans.keySet().forEach(name -> troubles.put("backup-schedule/" + name, PROTECTED));
+    for (var standby : state.all(Standby.KIND).values()) {
+      standby.volumes().keySet().forEach(name -> troubles.put("standby-copy/" + name, PROTECTED));
     }
   }
 

@@ -9,7 +9,6 @@ import skep.core.store.StateSize;
 import skep.core.store.TaskSize;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.Deployment;
-import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.Node;
 import skep.model.Service;
@@ -33,7 +32,7 @@ public record Capacity(
     long serviceBytes,
     long otherBytes,
     long pastBytes) {
-  /// The heap of earlier versions, which report none.
+  /// The heap of a manager whose stored description names none.
   private static final long DEFAULT_HEAP_BYTES = 256 << 20;
 
   /// For the daemon itself, the log since the last snapshot, events, requests and the agent.
@@ -48,8 +47,8 @@ public record Capacity(
   private static final List<ObjectKind<?>> PAST =
       List.of(ServiceRevision.KIND, Deployment.KIND, Trial.KIND, HistoryEntry.KIND, Task.KIND);
 
-  /// What versions without {@link Feature#LARGE_SWARMS} hold, counting a spec for each task.
-  private static final long UNSHARED_BYTES_MAX = 8_000_000;
+  /// A service gets this many slots whatever the heap is, because every release could hold them.
+  private static final long UNCHECKED_SLOTS = 8_000_000 / TaskSize.BARE_BYTES;
 
   private static final int WARNING_PERCENT = 80;
 
@@ -159,32 +158,10 @@ public record Capacity(
         : state.nodes().size();
   }
 
-  /// Whether the swarm has outgrown the format in which each task has a copy of its spec.
-  public static boolean needsLargeSwarms(ClusterState state) {
-    return state.level() < Feature.LARGE_SWARMS.level() && unshared(state) > UNSHARED_BYTES_MAX;
-  }
-
-  /// The same question for the state with `service` added or replaced; false if it does not grow.
-  public static boolean needsLargeSwarms(ClusterState state, Service service) {
-    long own = state.service(service.id()).map(stored -> unshared(state, stored)).orElse(0L);
-    long growth = unshared(state, service) - own;
-    return state.level() < Feature.LARGE_SWARMS.level()
-        && growth > 0
-        && unshared(state) + growth > UNSHARED_BYTES_MAX;
-  }
-
-  private static long unshared(ClusterState state) {
-    return state.services().values().stream().mapToLong(each -> unshared(state, each)).sum();
-  }
-
-  private static long unshared(ClusterState state, Service service) {
-    return (1 + wanted(state, service)) * TaskSize.bytes(service.spec().taskTemplate());
-  }
-
   /// Limits a service's slots, because a log of an earlier version may request more than a manager
   /// can hold. Slots that exist stay, also when a heap limit was lowered.
   static int slots(ClusterState state, long wanted, int existing) {
-    if (wanted <= Math.max(existing, UNSHARED_BYTES_MAX / TaskSize.BARE_BYTES)) {
+    if (wanted <= Math.max(existing, UNCHECKED_SLOTS)) {
       return (int) wanted;
     }
     long possible = new Capacity(smallest(state), 0, 0, 0, 0, 0).possibleTasks();

@@ -11,7 +11,6 @@ import skep.core.canary.Trials;
 import skep.core.members.Member;
 import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task;
@@ -27,8 +26,8 @@ import skep.model.Trial;
 /// @param service one of the cluster's services; all results are empty for any other service
 public record ClusterRelease(ClusterState state, Service service) {
   /// For this long, an earlier failure does not end a new update, so that `--ignore-clusters` can
-  /// arrive. Only older clients and `skep restart` need the delay, because they send that override
-  /// after they have changed the service. A deployment or rollback includes it in its request.
+  /// arrive. Only `skep restart` needs the delay, because it sends that override after it has
+  /// changed the service. A deployment or rollback includes it in its request.
   private static final Duration OVERRIDE_TIME = Duration.ofSeconds(10);
 
   /// The trial of a release that begins now. It records which members may be healthy.
@@ -39,7 +38,7 @@ public record ClusterRelease(ClusterState state, Service service) {
     var names = new TreeSet<String>();
     members().filter(it -> isOwn(it) && it.mayServe()).forEach(it -> names.add(it.name()));
     earlier.ifPresent(trial -> names.addAll(trial.healthyMembers()));
-    if (names.isEmpty() || !state.managersWithout(Feature.CLUSTER_RELEASES).isEmpty()) {
+    if (names.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(Trial.of(service, now).withHealthyMembers(List.copyOf(names)));

@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 import skep.core.store.ClusterState;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.User;
@@ -35,7 +34,6 @@ public final class ContainerNames {
     if (!Handover.appliesTo(service)
         || !isInProject(service)
         || !hasOneReplica(service)
-        || !state.managersWithout(Feature.CONTAINER_NAMES).isEmpty()
         || (!ComposeOrder.of(service.spec()).isOneShot()
             && UpdateOrder.planned(state, service, task).isStartFirst())) {
       return Optional.empty();

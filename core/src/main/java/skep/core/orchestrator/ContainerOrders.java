@@ -2,7 +2,6 @@ package skep.core.orchestrator;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import skep.core.orchestrator.Plan.PlanBuilder;
@@ -10,8 +9,6 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
-import skep.model.Feature;
-import skep.model.Node;
 import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
@@ -31,27 +28,9 @@ public final class ContainerOrders implements Reconciler {
     return service.rules().keepsContainer() && !service.spec().runsToEnd();
   }
 
-  /// The same, if all managers and the nodes of its tasks are new enough.
-  public static boolean appliesTo(Service service, Collection<Task> tasks, Collection<Node> nodes) {
-    var hosts = tasks.stream().filter(Task::isLive).flatMap(it -> it.nodeId().stream()).toList();
-    return appliesTo(service) && areKnown(hosts, nodes);
-  }
-
-  /// Whether all managers and the nodes with these ids know stopped containers.
-  public static boolean areKnown(Collection<String> hosts, Collection<Node> nodes) {
-    return nodes.stream()
-        .filter(node -> node.isManagerOrToBe() || hosts.contains(node.id()))
-        .allMatch(node -> node.description().level() >= Feature.STOPPED_CONTAINERS.level());
-  }
-
   /// Whether the task can take an order: it was let go or has lost its container, and is to stay.
   public static boolean takesOrders(Task task) {
     return task.isLive() && (task.state().compareTo(TaskState.STARTING) >= 0 || task.isStopped());
-  }
-
-  /// Whether nodes are told that the service's tasks live on when their containers are stopped.
-  public static boolean outlivesStop(ClusterState state, Service service) {
-    return appliesTo(service) && state.managersWithout(Feature.STOPPED_CONTAINERS).isEmpty();
   }
 
   /// Gives the order to each of `tasks`, in place of an earlier one.

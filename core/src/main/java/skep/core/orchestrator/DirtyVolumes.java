@@ -111,13 +111,7 @@ final class DirtyVolumes {
   }
 
   private void addNode(Node node) {
-    var old = before.node(node.id());
-    concernsAll |=
-        after.node(node.id()).isEmpty()
-            || old.filter(was ->
-                    was.description().level() != node.description().level()
-                        || was.isManagerOrToBe() != node.isManagerOrToBe())
-                .isPresent();
+    concernsAll |= after.node(node.id()).isEmpty();
     concernsWaiting = true;
     after.all(Standby.KIND).values().forEach(this::add);
     var facts = new VolumeFacts(after);

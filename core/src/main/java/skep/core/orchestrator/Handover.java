@@ -8,7 +8,6 @@ import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeOrder;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -161,12 +160,7 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
 
   /// Whether the old task's node is to probe it, or has done so for this successor.
   public boolean needsProbe() {
-    return isWaitingToStart()
-        && state.managersWithout(Feature.TASK_PROBES).isEmpty()
-        && old.nodeId()
-            .flatMap(state::node)
-            .filter(node -> node.description().level() >= Feature.TASK_PROBES.level())
-            .isPresent();
+    return isWaitingToStart() && old.nodeId().flatMap(state::node).isPresent();
   }
 
   private boolean isWaitingToStart() {

@@ -11,7 +11,6 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -54,8 +53,7 @@ public enum HealthOrder {
   }
 
   private static Optional<HealthOrder> ofService(ClusterState state, Service service) {
-    if (!service.rules().waitsForHealth()
-        || !state.managersWithout(Feature.UNHEALTHY_TASKS).isEmpty()) {
+    if (!service.rules().waitsForHealth()) {
       return Optional.empty();
     }
     boolean isKept =

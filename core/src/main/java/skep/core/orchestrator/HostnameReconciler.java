@@ -8,7 +8,6 @@ import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.ClusterState;
 import skep.core.store.TaskHostnames;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.model.SlotHostnames;
 import skep.model.Task;
@@ -47,7 +46,7 @@ public final class HostnameReconciler implements Reconciler {
     // The runs of a job may overlap, and continue nothing.
     if (!service.rules().hasStableNames() || service.spec().mode().isJob()) {
       stored.ifPresent(names -> forget(names, plan));
-    } else if (state.managersWithout(Feature.SLOT_HOSTNAMES).isEmpty()) {
+    } else {
       var adopted = new TreeMap<String, String>();
       stored.map(SlotHostnames::adopted).ifPresent(adopted::putAll);
       adopted.putAll(namesOfContainers(state, service));

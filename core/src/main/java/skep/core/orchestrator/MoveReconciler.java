@@ -11,7 +11,6 @@ import skep.core.volumes.CopyFacts;
 import skep.core.volumes.CopyImages;
 import skep.core.volumes.MoveRules;
 import skep.core.volumes.MoveRules.NodeFit;
-import skep.model.Feature;
 import skep.model.HomeBuilder;
 import skep.model.RetiredCopy;
 import skep.model.Task;
@@ -203,8 +202,7 @@ public final class MoveReconciler implements Reconciler {
                       .volumes()
                       .marker(left.nodeId(), name)
                       .map(Marker::id)
-                      .equals(Optional.of(left.marker().id())))
-              && facts.state().managersWithout(Feature.DIVERGED_DATA).isEmpty();
+                      .equals(Optional.of(left.marker().id())));
       return isDiverged ? Optional.of(now) : Optional.empty();
     }
 

@@ -110,7 +110,7 @@ final class NodeFitness {
       if (home.isPresent() && !home.get().nodeId().equals(node.id())) {
         return Optional.of("volume %s is on %s".formatted(user.volume(), home.get().nodeName()));
       }
-      if (home.isEmpty() && !HomeSearch.hasStarted(task) && facts.canStore()) {
+      if (home.isEmpty() && !HomeSearch.hasStarted(task)) {
         return Optional.of("volume %s has no home yet".formatted(user.volume()));
       }
     }

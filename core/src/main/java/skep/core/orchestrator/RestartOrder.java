@@ -11,7 +11,6 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Canary;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.LocalRestarts;
 import skep.model.RolloutState.Settled;
 import skep.model.Service;
@@ -61,7 +60,7 @@ public record RestartOrder(List<Instant> attempts) {
 
   /// The version whose tasks may be restarted, which is the one that serves.
   private static Optional<ServiceSpec> restartable(ClusterState state, Service service) {
-    if (service.spec().runsToEnd() || !state.managersWithout(Feature.LOCAL_RESTARTS).isEmpty()) {
+    if (service.spec().runsToEnd()) {
       return Optional.empty();
     }
     var rollout = Trials.of(state, service);

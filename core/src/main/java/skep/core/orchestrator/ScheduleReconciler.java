@@ -10,7 +10,6 @@ import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.RunState;
 import skep.model.ScheduleStatus;
@@ -50,7 +49,7 @@ public final class ScheduleReconciler implements Reconciler {
       }
       return;
     }
-    if (service.scheduleStatus().isEmpty() && !mayAdopt(inputs.state(), schedule.get())) {
+    if (service.scheduleStatus().isEmpty() && !isValid(schedule.get())) {
       return;
     }
     var before = service.scheduleStatus().orElseGet(() -> first(inputs, service, schedule.get()));
@@ -124,10 +123,10 @@ public final class ScheduleReconciler implements Reconciler {
   }
 
   /// An earlier version of skep stores the labels without checking them.
-  private static boolean mayAdopt(ClusterState state, JobSchedule schedule) {
+  private static boolean isValid(JobSchedule schedule) {
     try {
       var _ = CronSchedule.parse(schedule.cron(), schedule.timeZone());
-      return state.managersWithout(Feature.SCHEDULES).isEmpty();
+      return true;
     } catch (IllegalArgumentException _) {
       return false;
     }

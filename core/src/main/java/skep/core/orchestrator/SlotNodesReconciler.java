@@ -22,7 +22,7 @@ public final class SlotNodesReconciler implements Reconciler {
     boolean isAnyNew = false;
     for (var id : inputs.dirty().services()) {
       var service = state.service(id).filter(each -> LastNodes.matter(facts, each));
-      if (service.isEmpty() || !facts.canStore()) {
+      if (service.isEmpty()) {
         continue;
       }
       var name = service.get().name();

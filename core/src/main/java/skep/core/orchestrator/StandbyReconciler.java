@@ -18,7 +18,6 @@ import skep.core.volumes.CopyFacts;
 import skep.core.volumes.StandbyLabels;
 import skep.core.volumes.StandbyNodes;
 import skep.model.CopyLocation;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.RetiredCopy;
 import skep.model.Standby;
@@ -36,8 +35,7 @@ import skep.spec.DataMounts;
 /// rounds. While the home's data is not available or was replaced, the copy may be all that is
 /// left: then nothing writes to it or drops it.
 public final class StandbyReconciler implements Reconciler {
-  private static final String NO_NODE =
-      "no other node can keep the copy; add a node, or upgrade one with `skep bootstrap apply`";
+  private static final String NO_NODE = "no other node can keep the copy; add a node";
 
   private static final int RETRY_SECONDS_MIN = 10;
   private static final int RETRY_SECONDS_MAX = 300;
@@ -100,8 +98,7 @@ public final class StandbyReconciler implements Reconciler {
           || isCovered(name, home)
           || new StandbyLabels(facts)
               .policy(new TreeMap<>(Collections.singletonMap(name, home)))
-              .isEmpty()
-          || !inputs.state().managersWithout(Feature.VOLUME_COPIES).isEmpty()) {
+              .isEmpty()) {
         return;
       }
       var group = markedGroup(name, home);
@@ -219,11 +216,8 @@ public final class StandbyReconciler implements Reconciler {
               .withPolicy(policy)
               .withVolumes(CopyFacts.markers(group))
               .withHomeId(home.nodeId());
-      if (inputs.state().node(home.nodeId()).filter(CopyFacts::canCopy).isEmpty()) {
-        return standby
-            .withRoundId("")
-            .withError(
-                home.nodeName() + " runs an older skep; upgrade it with `skep bootstrap apply`");
+      if (inputs.state().node(home.nodeId()).isEmpty()) {
+        return standby.withRoundId("");
       }
       var node = nodes.choose(standby);
       if (node.isEmpty()) {

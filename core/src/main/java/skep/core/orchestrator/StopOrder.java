@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.model.ComposeOrder;
-import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.RemovedService;
 import skep.model.RunState;
@@ -67,9 +66,7 @@ public final class StopOrder {
     boolean isOrdered =
         ComposeOrder.hasDependencies(service.spec())
             || !new StopOrder(state, now).dependents(Member.of(service)).isEmpty();
-    return isOrdered && state.managersWithout(Feature.ORDERED_STOPS).isEmpty()
-        ? Optional.of(RemovedService.of(service, isSingle, now))
-        : Optional.empty();
+    return isOrdered ? Optional.of(RemovedService.of(service, isSingle, now)) : Optional.empty();
   }
 
   /// Ids of the services with a task that leaves and has not been told to stop.
@@ -98,12 +95,12 @@ public final class StopOrder {
 
   /// Whether the task's node is told that its service leaves, see [TaskOrders#isLeaving].
   public static boolean isMarked(ClusterState state, Task task) {
-    return task.isLive() && isLeaving(state, task.serviceId()) && knowsMark(state, task);
+    return task.isLive() && isLeaving(state, task.serviceId());
   }
 
   /// Whether `task` leaves and has to keep running for now; if so, schedules a check.
   boolean holds(Task task, PlanBuilder plan) {
-    if (!task.isLive() || !runs(state, task) || !leaves(task) || !knowsMark(state, task)) {
+    if (!task.isLive() || !runs(state, task) || !leaves(task)) {
       return false;
     }
     var deadline = deadlines.computeIfAbsent(task.serviceId(), this::deadline);
@@ -208,13 +205,6 @@ public final class StopOrder {
 
   private static boolean runs(ClusterState state, Task task) {
     return task.state().compareTo(TaskState.STARTING) >= 0 && NodeFitness.mayBeRunning(state, task);
-  }
-
-  private static boolean knowsMark(ClusterState state, Task task) {
-    return task.nodeId()
-        .flatMap(state::node)
-        .filter(node -> node.description().level() >= Feature.ORDERED_STOPS.level())
-        .isPresent();
   }
 
   private static boolean isStopped(Service service) {

@@ -7,7 +7,6 @@ import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.model.Task;
 
@@ -29,9 +28,8 @@ public final class StopTimeouts implements Reconciler {
       if (!action.kind().equals(Service.KIND) || !stopsTasks(before, after, action.id())) {
         continue;
       }
-      var storable = timeout.filter(_ -> after.managersWithout(Feature.STOP_TIMEOUTS).isEmpty());
       for (var task : after.tasksOfService(action.id()).values()) {
-        var own = storable.filter(_ -> isKnownToNode(after, task));
+        var own = task.nodeId().isPresent() ? timeout : Optional.<Duration>empty();
         if (wasRunning(before, task) && !own.equals(task.stopTimeout())) {
           draft.put(task.withStopTimeout(own));
         }
@@ -52,13 +50,6 @@ public final class StopTimeouts implements Reconciler {
     }
     return !now.get().specVersion().equals(old.get().specVersion())
         || now.get().spec().mode().replicas() < old.get().spec().mode().replicas();
-  }
-
-  private static boolean isKnownToNode(ClusterState state, Task task) {
-    return task.nodeId()
-        .flatMap(state::node)
-        .filter(node -> node.description().level() >= Feature.STOP_TIMEOUTS.level())
-        .isPresent();
   }
 
   @Override

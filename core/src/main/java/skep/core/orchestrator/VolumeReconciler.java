@@ -54,7 +54,7 @@ public final class VolumeReconciler implements Reconciler {
               .toList();
       var names = new TreeSet<>(inputs.dirty().volumes());
       users.forEach(user -> names.add(user.volume()));
-      if (!names.isEmpty() && facts.canStore()) {
+      if (!names.isEmpty()) {
         names.forEach(name ->
             facts
                 .volume(name)

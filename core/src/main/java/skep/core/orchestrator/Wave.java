@@ -15,7 +15,6 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.UpdateRoom;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeOrder;
-import skep.model.Feature;
 import skep.model.RolloutLabels;
 import skep.model.RolloutState.Rolling;
 import skep.model.RolloutState.Settled;
@@ -50,8 +49,7 @@ import skep.model.TaskProbe;
 record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
   static final Wave NONE = new Wave(Optional.empty(), new TreeSet<>(), false);
 
-  /// Whether the service's tasks are replaced in this way. An older leader would start all waiting
-  /// successors at once.
+  /// Whether the service's tasks are replaced in this way.
   static boolean appliesTo(ClusterState state, Service service) {
     var spec = service.spec();
     boolean isRollback = service.rollout().isRollback();
@@ -60,7 +58,6 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
         && !(isRollback && setsPace(service, spec.rollbackConfig(), RolloutLabels.OF_ROLLBACKS))
         && !ComposeOrder.of(spec).isOneShot()
         && !Trials.hasData(service)
-        && state.managersWithout(Feature.WAVES).isEmpty()
         && UpdateOrder.planned(state, service).isStartFirst();
   }
 

@@ -10,7 +10,6 @@ import skep.core.allocator.NetworkMembers;
 import skep.core.allocator.NetworkUpgrade;
 import skep.core.orchestrator.AbandonedJoins;
 import skep.core.orchestrator.CanaryReconciler;
-import skep.core.orchestrator.Capacity;
 import skep.core.orchestrator.ClusterExits;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.Dependencies;
@@ -44,7 +43,6 @@ import skep.core.scheduler.SuccessorPlacement;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
-import skep.model.Feature;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.DataMounts;
@@ -185,13 +183,6 @@ public final class Pass {
       var plan = reconciler.reconcile(new Inputs(draft.state(), dirty, now, ids));
       plan.decisions().forEach(decision -> addToDraft(draft, decision.action()));
       combined.addAll(plan);
-    }
-    // Switch to the compact storage format, in which tasks share their specs, once the swarm has
-    // outgrown the old format and all managers can read the new one.
-    if (!dirty.services().isEmpty()
-        && Capacity.needsLargeSwarms(draft.state())
-        && draft.state().managersWithout(Feature.LARGE_SWARMS).isEmpty()) {
-      draft.require(Feature.LARGE_SWARMS);
     }
     return combined.plan();
   }

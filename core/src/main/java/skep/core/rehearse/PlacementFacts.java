@@ -23,7 +23,6 @@ import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
 import skep.model.DevicePaths;
 import skep.model.DiscoveryRole;
-import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.Network;
 import skep.model.NodeVolumes;
@@ -149,12 +148,10 @@ final class PlacementFacts {
   /// Without the tasks that were replaced in good order: they are most of a long history, and every
   /// pass would read them.
   private static Stream<ClusterObject> tasks(ClusterState state) {
-    boolean hasHomes = state.managersWithout(Feature.VOLUMES).isEmpty();
     var liveSlots = new TreeSet<String>();
     state.tasks().values().stream().filter(Task::isLive).map(Task::name).forEach(liveSlots::add);
     return state.tasks().values().stream()
-        .filter(task ->
-            !hasHomes || task.state() != TaskState.SHUTDOWN || !liveSlots.contains(task.name()))
+        .filter(task -> task.state() != TaskState.SHUTDOWN || !liveSlots.contains(task.name()))
         .map(task -> task(state, task));
   }
 
@@ -182,34 +179,29 @@ final class PlacementFacts {
 
   private static TaskSpec taskSpec(TaskSpec spec) {
     var container = spec.containerSpec();
-    var reduced =
-        TaskSpec.of(
-                BLANK
-                    .withImage(container.image())
-                    .withLabels(only(container.labels(), SharedNetwork.LABEL::equals))
-                    .withOptions(deviceOptions(container.options()))
-                    .withMounts(container.mounts().stream().map(PlacementFacts::mount).toList())
-                    .withStopGracePeriod(container.stopGracePeriod())
-                    .withSecrets(container.secrets())
-                    .withConfigs(container.configs()))
-            .withResources(spec.resources())
-            .withRestartPolicy(spec.restartPolicy())
-            .withPlacement(spec.placement())
-            .withNetworks(
-                spec.networks().stream()
-                    .map(each ->
-                        new NetworkTarget(
-                            each.target(),
-                            List.of(),
-                            new TreeMap<>(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            Optional.empty()))
-                    .toList());
-    // Stands in for the dropped options that keep the task from nodes with an older version.
-    return reduced.feature().equals(spec.feature())
-        ? reduced
-        : reduced.withContainerSpec(reduced.containerSpec().withOpenStdin(true));
+    return TaskSpec.of(
+            BLANK
+                .withImage(container.image())
+                .withLabels(only(container.labels(), SharedNetwork.LABEL::equals))
+                .withOptions(deviceOptions(container.options()))
+                .withMounts(container.mounts().stream().map(PlacementFacts::mount).toList())
+                .withStopGracePeriod(container.stopGracePeriod())
+                .withSecrets(container.secrets())
+                .withConfigs(container.configs()))
+        .withResources(spec.resources())
+        .withRestartPolicy(spec.restartPolicy())
+        .withPlacement(spec.placement())
+        .withNetworks(
+            spec.networks().stream()
+                .map(each ->
+                    new NetworkTarget(
+                        each.target(),
+                        List.of(),
+                        new TreeMap<>(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()))
+                .toList());
   }
 
   private static Value deviceOptions(Value options) {

@@ -20,7 +20,6 @@ import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupVerification.VerifyPlan;
 import skep.model.ContainerSpec.Mount;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.Volume.Storage;
 import skep.model.VolumeBackup;
@@ -111,13 +110,6 @@ public final class BackupRequests {
             case BackupChange.CancelRun() -> cancelled(before);
             case BackupChange.NoteFile(var result) -> withFile(before, result);
           };
-      if (after.feature().equals(Feature.BACKUP_CHECKS) && !runs.isChecking()) {
-        throw new BackupObstacle("verifying backups needs a newer version of skep on all managers");
-      }
-      if (!draft.state().managersWithout(after.feature()).isEmpty()) {
-        throw new BackupObstacle(
-            after.feature().name() + " needs a newer version of skep on all managers");
-      }
       draft.put(after.withUpdatedAt(now));
       return after.run().or(before::run).map(BackupRun::id).orElse(volume);
     } catch (BackupObstacle e) {
@@ -249,11 +241,9 @@ public final class BackupRequests {
   ///
   /// @param event completes "volume NAME"
   static void holdRetention(Draft draft, String volume, String event) {
-    if (draft.state().managersWithout(Feature.BACKUP_CHECKS).isEmpty()) {
-      for (var backup : draft.state().all(VolumeBackup.KIND).values()) {
-        RetentionGuard.afterLoss(backup, volume, event)
-            .ifPresent(held -> draft.put(backup.withRetention(Optional.of(held))));
-      }
+    for (var backup : draft.state().all(VolumeBackup.KIND).values()) {
+      RetentionGuard.afterLoss(backup, volume, event)
+          .ifPresent(held -> draft.put(backup.withRetention(Optional.of(held))));
     }
   }
 

@@ -15,9 +15,6 @@ import skep.core.store.Draft;
 import skep.core.urls.UrlTargets;
 import skep.model.Canary;
 import skep.model.CanaryRule;
-import skep.model.Feature;
-import skep.model.Node;
-import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -117,7 +114,6 @@ final class CanaryRequests {
               .formatted(service.name()));
       return Optional.empty();
     }
-    requireNewNodes();
     draft.put(Canary.begun(service, rule.get(), now));
     return rule;
   }
@@ -181,24 +177,5 @@ final class CanaryRequests {
     return order.isStartFirst()
         ? Optional.empty()
         : Optional.of("its old task stops first, because " + order.reason());
-  }
-
-  /// An older node would send the canary nothing, and count nothing.
-  private void requireNewNodes() {
-    var state = draft.state();
-    var managers = state.managersWithout(Feature.CANARIES);
-    var older =
-        state.nodes().values().stream()
-            .filter(node -> node.description().level() < Feature.CANARIES.level())
-            .filter(node -> node.status().state() != NodeState.DOWN || managers.contains(node))
-            .map(Node::name)
-            .sorted()
-            .toList();
-    if (!older.isEmpty()) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "a canary needs a newer version of skep on " + String.join(", ", older),
-          "upgrade with `skep bootstrap apply`, or deploy with --canary 0; nothing was changed");
-    }
   }
 }

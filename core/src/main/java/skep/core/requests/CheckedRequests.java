@@ -26,7 +26,6 @@ import skep.core.volumes.TypedMount;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
@@ -87,7 +86,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
               ? AccessRules.checkBeforeBuild(user, before, after, actions)
               : AccessRules.check(user, before, after, actions));
       Owners.claimed(user, before, after, actions, now).forEach(own::put);
-    } else if (before.level() >= Feature.USERS.level()) {
+    } else {
       checkInputs(request, after, actions);
     }
     InPlaceRules.checkServices(before, after, actions);

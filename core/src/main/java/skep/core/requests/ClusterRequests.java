@@ -13,7 +13,6 @@ import skep.core.history.OldSideWrites;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.Draft;
 import skep.model.Cluster;
-import skep.model.Feature;
 import skep.model.KeptWrites;
 import skep.model.Limits;
 import skep.model.MetricsAddress;
@@ -54,7 +53,6 @@ final class ClusterRequests {
   String updateCluster(ControlRequest.UpdateCluster update) {
     var cluster = update.pool().map(handler.cluster()::withPool).orElseGet(handler::cluster);
     inSequence(update.version(), cluster.version());
-    handler.allManagersKnow(cluster.withSpec(update.spec()).feature());
     ServiceSpecCheck.size("swarm", update.spec(), Limits.SPEC_BYTES_MAX);
     update.spec().metricsAddress().ifPresent(this::checkMetricsAddress);
     if (!update.spec().encryptPorts().equals(cluster.spec().encryptPorts())) {
@@ -102,7 +100,7 @@ final class ClusterRequests {
       throw new ControlException(
           Kind.PRECONDITION,
           "published ports cannot be encrypted: " + String.join("; ", unable),
-          "run `sudo modprobe wireguard` on these nodes; `skep bootstrap apply` upgrades skep");
+          "run `sudo modprobe wireguard` on these nodes");
     }
     var waiting =
         nodes.stream().filter(node -> !node.description().hasPortTunnel()).map(Node::name).toList();
@@ -136,8 +134,7 @@ final class ClusterRequests {
     if (node.isManagerOrToBe()) {
       handler.roles().mayBecomeManager(node);
     }
-    boolean isKnown = draft.state().managersWithout(Feature.HOST_IDS).isEmpty();
-    draft.put(isKnown ? node : node.withHostId(Optional.empty()));
+    draft.put(node);
     return node.id();
   }
 
@@ -152,7 +149,6 @@ final class ClusterRequests {
     if (node.spec().role() == NodeRole.WORKER && spec.role() == NodeRole.MANAGER) {
       handler.roles().mayBecomeManager(node);
     }
-    handler.allManagersKnow(node.withSpec(spec).feature());
     VolumeGuards.checkNode(draft.state(), node.withSpec(spec));
     var labels = new TreeMap<>(spec.labels());
     if (spec.availability() != Availability.DRAIN) {
@@ -196,7 +192,6 @@ final class ClusterRequests {
   }
 
   String noteWrites(KeptWrites held) {
-    handler.allManagersKnow(held.feature());
     if (draft.state().all(KeptWrites.KIND).size() < OldSideWrites.HOSTS_MAX) {
       OldSideWrites.lacked(draft.state(), held).ifPresent(draft::put);
     }

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.client.ProjectChange;
-import skep.client.StackDocument;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.core.deployments.Deployments;
@@ -104,7 +103,6 @@ public final class ControlHandler {
       case ControlRequest.RemoveUser(var name) -> new UserRules(draft, now).remove(name);
       case ControlRequest.RecordAccess(var entry) -> AccessRecorder.record(draft, entry);
       case ControlRequest.RecordQuorumLoss(var since) -> {
-        allManagersKnow(Feature.HISTORY);
         QuorumHistory.back(draft, since, now);
         yield "";
       }
@@ -146,22 +144,14 @@ public final class ControlHandler {
 
   private String pushImage(PushedImage image, boolean movesName) {
     cluster();
-    allManagersKnow(Feature.PUSHED_IMAGES);
     var rules = new ImageRules(draft, now);
-    // A manager of an earlier version may have joined since the client has looked.
-    boolean canHold = draft.state().managersWithout(Feature.HELD_IMAGES).isEmpty();
-    return movesName || !canHold ? rules.push(image) : rules.hold(image);
+    return movesName ? rules.push(image) : rules.hold(image);
   }
 
   /// @param services that are about to join the network
   String createNetwork(NetworkSpec asked, List<ServiceSpec> services) {
     cluster();
-    // An older leader would put an attachable network on all nodes.
-    var spec =
-        draft.state().managersWithout(Feature.LOCAL_ATTACHMENT).isEmpty()
-            ? asked.withLabelApplied()
-            : asked;
-    allManagersKnow(Network.FEATURE);
+    var spec = asked.withLabelApplied();
     ServiceSpecCheck.size("network", spec, Limits.SPEC_BYTES_MAX);
     var network = new NetworkRules(draft.state()).created(ids.get(), now, spec, services);
     draft.put(network);
@@ -170,7 +160,6 @@ public final class ControlHandler {
 
   private String createFile(ObjectKind<? extends StoredFile> kind, FileSpec spec) {
     cluster();
-    allManagersKnow(StoredFile.FEATURE);
     var file = new FileRules(draft.state(), kind).created(ids.get(), now, spec);
     draft.put(file);
     return file.id();
@@ -201,7 +190,6 @@ public final class ControlHandler {
 
   private String putCertificate(Certificate given) {
     cluster();
-    allManagersKnow(Certificate.FEATURE);
     var known = certificate(given.name());
     var certificate =
         given
@@ -247,7 +235,6 @@ public final class ControlHandler {
   /// @param closed the services that the caller may not change, which keep their stored source
   String deploy(ControlRequest.DeployStack stack, List<Service> closed) {
     cluster();
-    allManagersKnow(StackDocument.FEATURE);
     var basis = stack.terms().basis();
     if (basis.isPresent() && !basis.get().equals(Deployments.basis(draft.state(), stack.stack()))) {
       throw new ControlException(
@@ -255,14 +242,8 @@ public final class ControlHandler {
           "stack %s has changed while this command ran".formatted(stack.stack()),
           "run it again; nothing was changed");
     }
-    if (stack.origin().flatMap(StackOrigin::inPlace).isPresent()) {
-      allManagersKnow(Feature.IN_PLACE);
-    }
     InPlaceRules.checkSource(draft.state(), stack);
     var own = new Draft(draft.state());
-    if (stack.project().filter(ProjectChange::changesVariables).isPresent()) {
-      allManagersKnow(Feature.PROJECT_VARIABLES);
-    }
     var project = stack.project().map(it -> new ProjectRequests(stack.stack(), it, own, now));
     project.ifPresent(it -> it.store(ids, closed));
     var changes =
@@ -282,10 +263,7 @@ public final class ControlHandler {
             stack.project().filter(ProjectChange::changesVariables).isPresent()
                 ? DeploymentCause.VARIABLES
                 : DeploymentCause.FILES,
-            stack
-                .origin()
-                .flatMap(it -> StackOrigins.source(own.state(), it))
-                .orElse(RevisionSource.NONE),
+            stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE),
             stack.terms().visitors());
     var withCanaries =
         new CanaryRequests(draft.state(), own, stack.terms().canary(), !stack.editsVersions(), now)
@@ -303,7 +281,6 @@ public final class ControlHandler {
   }
 
   private String rollBack(ControlRequest.RollBack request) {
-    allManagersKnow(Feature.REVISIONS);
     var own = new Draft(draft.state());
     var changes = Rollbacks.run(request, own, new ControlHandler(own, now, ids, group, true));
     if (request.isStack()) {
@@ -335,9 +312,6 @@ public final class ControlHandler {
   /// Stores the request's deployment in `own`, and tells the client what to wait for.
   private StackChanges begin(
       Draft own, DeploymentRequest request, List<String> named, StackChanges changes) {
-    if (!own.state().managersWithout(Feature.DEPLOYMENTS).isEmpty()) {
-      return changes;
-    }
     var changed =
         changes.changes().stream()
             .filter(change -> change.kind().equals(Service.KIND.word()))
@@ -356,13 +330,11 @@ public final class ControlHandler {
 
   private BackupRequests backups() {
     cluster();
-    allManagersKnow(Feature.VOLUME_BACKUPS);
     return new BackupRequests(draft, now, ids);
   }
 
   private String putHosts(HostList list) {
     cluster();
-    allManagersKnow(Feature.STORED_HOSTS);
     var error = list.error();
     if (error.isPresent()) {
       throw ControlException.invalid(error.get());
@@ -377,13 +349,11 @@ public final class ControlHandler {
 
   private UserRules users() {
     cluster();
-    allManagersKnow(Feature.USERS);
     return new UserRules(draft, now);
   }
 
   private LoginRequests logins() {
     cluster();
-    allManagersKnow(Feature.REGISTRY_LOGINS);
     return new LoginRequests(draft, now);
   }
 
@@ -439,7 +409,7 @@ public final class ControlHandler {
   }
 
   /// @throws ControlException naming the managers whose version of skep does not know `feature`
-  void allManagersKnow(Feature feature) {
+  private void allManagersKnow(Feature feature) {
     var without = draft.state().managersWithout(feature);
     if (!without.isEmpty()) {
       throw ControlException.rpc(
@@ -453,25 +423,21 @@ public final class ControlHandler {
 
   private MiddlewareRequests middlewares() {
     cluster();
-    allManagersKnow(Feature.ROUTE_GUARDS);
     return new MiddlewareRequests(draft, now);
   }
 
   private String startMaintenance(ControlRequest.StartMaintenance request) {
     cluster();
-    allManagersKnow(Feature.MAINTENANCE);
     return new MaintenanceRequests(draft, now).start(request);
   }
 
   private MoveRequests moves() {
     cluster();
-    allManagersKnow(Feature.VOLUME_COPIES);
     return new MoveRequests(draft, now, ids);
   }
 
   private VolumeRequests volumes() {
     cluster();
-    allManagersKnow(Feature.VOLUMES);
     return new VolumeRequests(draft, now, ids);
   }
 

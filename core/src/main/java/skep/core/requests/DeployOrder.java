@@ -21,7 +21,6 @@ import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.DeployHold;
-import skep.model.Feature;
 import skep.model.RolloutState.Held;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -175,9 +174,8 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
         .ifPresent(old -> draft.put(service.withUpdateStatus(old.updateStatus())));
   }
 
-  /// None while a manager would drop a hold.
   private List<Service> members(String stack) {
-    return stack.isEmpty() || !before.managersWithout(Feature.ORDERED_DEPLOYS).isEmpty()
+    return stack.isEmpty()
         ? List.of()
         : Revisions.servicesOf(draft.state(), stack).stream()
             .filter(service -> service.rules().deploysInOrder())

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.access.ImageNames;
@@ -17,7 +16,6 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
@@ -47,7 +45,7 @@ public final class ImageRules {
   /// other image gets a swarm-wide tag, and the stacks' builds lose that tag.
   String push(PushedImage given) {
     var name = ImageName.complete(given.name());
-    if (!given.builds().isEmpty() && ImageNames.belongToStacks(draft.state())) {
+    if (!given.builds().isEmpty()) {
       return nameBuild(new StackBuild(given.builds().getFirst().stack(), name), given);
     }
     dropBuilds(build -> build.name().equals(name));
@@ -79,8 +77,7 @@ public final class ImageRules {
         .filter(other -> !other.id().equals(image.id()))
         .ifPresent(other -> draft.put(withoutTag(other, name)));
     var merged = known.map(before -> merged(before, image)).orElse(image);
-    boolean isBuilt =
-        !given.builtTags().isEmpty() && state.managersWithout(Feature.BUILT_TAGS).isEmpty();
+    boolean isBuilt = !given.builtTags().isEmpty();
     draft.put(BuiltTags.pushed(merged, known, isBuilt, isDeployed(state, image), now));
     return image.id();
   }
@@ -92,7 +89,7 @@ public final class ImageRules {
     var image =
         PushedImage.of(ImageName.complete(given.name()), given.variants())
             .withTags(List.of())
-            .withArguments(ImageNames.belongToStacks(state) ? given.arguments() : new TreeMap<>())
+            .withArguments(given.arguments())
             .withUpdatedAt(now);
     var known = state.object(PushedImage.KIND, image.id());
     var merged =
@@ -109,17 +106,13 @@ public final class ImageRules {
     var name = ImageName.complete(ImageName.withoutDigest(reference));
     var image = stored(draft.state(), reference).orElseThrow(() -> missing(reference));
     var named = PushedImage.of(name, image.variants());
-    if (isOfStack(stack)) {
+    if (!stack.isEmpty()) {
       if (!image.isBuildOf(stack, name)) {
         var _ = nameBuild(new StackBuild(stack, name), named);
       }
     } else if (!image.hasTag(name)) {
       var _ = nameInSwarm(named.withBuiltTags(List.of(name)));
     }
-  }
-
-  private boolean isOfStack(String stack) {
-    return !stack.isEmpty() && ImageNames.belongToStacks(draft.state());
   }
 
   /// Lets the name of a build follow its service to another pushed image, whatever in this pass has
@@ -140,8 +133,8 @@ public final class ImageRules {
     var chosen = chosenImage(draft.state(), service);
     var name = ImageName.complete(ImageName.withoutDigest(chosen));
     follow(service, name, left, chosen);
-    // Remove the swarm-wide tag that an earlier version of skep gave to the superseded build. Older
-    // clients would otherwise still deploy that build.
+    // Remove the swarm-wide tag that an earlier version of skep gave to the superseded build, so
+    // that no command finds that build by its name.
     stored(draft.state(), left)
         .filter(image -> image.builtTags().contains(name) && isSuperseded(service, image, name))
         .ifPresent(image -> draft.put(withoutTag(image, name)));
@@ -176,9 +169,9 @@ public final class ImageRules {
 
   /// Whether a swarm-wide tag may follow the service to `image`. A stack that uses another stack's
   /// build gets no tag of its own, because that tag would shadow the other stack's later builds.
-  /// Where tags do not belong to stacks, a deployer must not move a tag that other stacks use.
+  /// Outside a stack, a deployer must not move a tag that other stacks use.
   private boolean mayName(Service service, PushedImage image, String name) {
-    if (isOfStack(Owners.stackOf(service.spec()))) {
+    if (!Owners.stackOf(service.spec()).isEmpty()) {
       return image.builds().stream().noneMatch(build -> build.name().equals(name));
     }
     return image.name().equals(name)

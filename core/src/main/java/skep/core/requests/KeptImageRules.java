@@ -9,7 +9,6 @@ import skep.core.images.HostPins;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.KeptImages;
 import skep.model.KeptImages.KeptImage;
 import skep.model.Limits;
@@ -26,8 +25,7 @@ record KeptImageRules(Draft draft, Instant now) {
   /// Keeps the image of a service that is being removed, or the one that was pulled for it. A
   /// pushed image needs no entry, because its name moves only with a push.
   void removed(Service service) {
-    if (service.stack().isEmpty()
-        || !draft.state().managersWithout(Feature.KEPT_IMAGES).isEmpty()) {
+    if (service.stack().isEmpty()) {
       return;
     }
     var labels = service.labels();

@@ -9,14 +9,11 @@ import skep.core.routing.IngressRouter;
 import skep.core.routing.MaintainedRoutes;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.IpRange;
 import skep.model.Limits;
 import skep.model.Maintenance;
 import skep.model.Maintenance.MaintenanceScope;
 import skep.model.Maintenance.MaintenanceSpec;
-import skep.model.Node;
-import skep.model.Node.NodeState;
 
 /// Turns maintenance on and off.
 record MaintenanceRequests(Draft draft, Instant now) {
@@ -46,7 +43,6 @@ record MaintenanceRequests(Draft draft, Instant now) {
     if (old.isEmpty()) {
       requireRoutes(maintenance);
     }
-    requireNewNodes();
     draft.put(maintenance);
     return id;
   }
@@ -99,22 +95,6 @@ record MaintenanceRequests(Draft draft, Instant now) {
           "service %s publishes port 80 or 443, so skep does not serve the routes of %s"
               .formatted(proxy.get().name(), name),
           "set up the maintenance page in that proxy");
-    }
-  }
-
-  /// A node that is down does not hold it up: if it returns too old, it gets the routes closed.
-  private void requireNewNodes() {
-    var old =
-        draft.state().nodes().values().stream()
-            .filter(node -> node.status().state() != NodeState.DOWN)
-            .filter(node -> node.description().level() < Feature.MAINTENANCE.level())
-            .map(Node::name)
-            .toList();
-    if (!old.isEmpty()) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "maintenance needs a newer version of skep on " + String.join(", ", old),
-          "every node serves the routes; upgrade with `skep bootstrap apply`");
     }
   }
 

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.HostRouting;
 import skep.model.IpRange;
 import skep.model.Network;
@@ -86,9 +85,7 @@ record NetworkRules(ClusterState state) {
     if (network.hasIpv6() && mtu < NetworkMtu.IPV6_MIN) {
       throw invalid("invalid MTU '%d': IPv6 needs at least %d".formatted(mtu, NetworkMtu.IPV6_MIN));
     }
-    return state.managersWithout(Feature.NETWORK_MTU).isEmpty()
-        ? network.withDriverOption(Network.MTU, String.valueOf(mtu))
-        : network;
+    return network.withDriverOption(Network.MTU, String.valueOf(mtu));
   }
 
   private static void checkOptions(NetworkSpec spec) {

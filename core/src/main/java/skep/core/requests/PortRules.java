@@ -8,7 +8,6 @@ import java.util.Optional;
 import skep.core.allocator.PublishedPorts;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
 import skep.model.RunState;
@@ -41,7 +40,7 @@ final class PortRules {
     boolean isStopping = RunState.of(service).isScaledToZero();
     if (!service.rules().keepsContainer()) {
       PublishedPorts.conflict(state, service).ifPresent(PortRules::refuse);
-    } else if (!isStopping || !state.managersWithout(Feature.FREED_PORTS).isEmpty()) {
+    } else if (!isStopping) {
       checkStart(state, service);
     }
     for (var lacking : PublishedPorts.give(state, service).lacking()) {

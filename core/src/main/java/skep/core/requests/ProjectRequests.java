@@ -21,7 +21,6 @@ import skep.core.revisions.Revisions;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
@@ -75,14 +74,12 @@ final class ProjectRequests {
       }
       storeVariables(known.values());
     }
-    if (draft.state().managersWithout(Feature.PROJECT_VARIABLES).isEmpty()) {
-      for (var source : change.sources()) {
-        var id = storeSource(source.data(), ids);
-        source.services().forEach(name -> sources.put(name, id));
-      }
-      closed.forEach(
-          it -> sources.put(it.name(), it.labels().getOrDefault(ComposeLabels.SOURCE, "")));
+    for (var source : change.sources()) {
+      var id = storeSource(source.data(), ids);
+      source.services().forEach(name -> sources.put(name, id));
     }
+    closed.forEach(
+        it -> sources.put(it.name(), it.labels().getOrDefault(ComposeLabels.SOURCE, "")));
   }
 
   private ControlException outdated(String what) {

@@ -8,6 +8,7 @@ import skep.core.store.Draft;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
+import skep.model.SkepVersion;
 import skep.view.GroupView;
 import skep.view.ManagerChange;
 import skep.view.Quorum;
@@ -56,17 +57,16 @@ final class RoleRules {
               node.name() + " cannot be a manager: it still has its state from before the recovery")
           .withHint("start its host if it is off, then: skep bootstrap apply");
     }
-    int own = node.description().level();
-    int needed = Math.max(draft.state().level(), draft.batch().level());
-    if (own < needed) {
+    int needed = draft.batch().level();
+    if (node.description().level() < needed) {
       throw ControlException.rpc(
               Kind.PRECONDITION,
-              "%s cannot be a manager: its version of skep is older than this swarm needs (feature level %d, not %d)"
+              "%s cannot be a manager: it runs skep %s, and this swarm needs %s or later"
                   .formatted(
                       node.hostname().isEmpty() ? node.status().addr() : node.hostname(),
-                      own,
-                      needed))
-          .withHint("upgrade skep there first");
+                      SkepVersion.of(node.description()),
+                      SkepVersion.ofLevel(needed)))
+          .withHint("upgrade it with `skep bootstrap apply`");
     }
     // A node that has just joined has not reported its heap yet.
     var capacity = Capacity.of(draft.state()).on(node);

@@ -13,7 +13,6 @@ import skep.core.images.HostPins;
 import skep.core.images.ReplacedImages;
 import skep.core.members.Member;
 import skep.core.members.ServiceCluster;
-import skep.core.orchestrator.Capacity;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.EarlierRuns;
 import skep.core.orchestrator.MemberStops;
@@ -28,7 +27,6 @@ import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.ContainerOrder.ContainerAction;
-import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -80,11 +78,9 @@ final class ServiceRequests {
     PortRules.check(draft.state(), service);
     InPlaceNetworkRules.check(draft.state(), service);
     RouteRules.check(draft.state(), service);
-    handler.allManagersKnow(service.feature());
-    fits(service);
+    CapacityCheck.requireTasks(draft.state(), service);
     checkData(service);
-    draft.put(
-        OpenedDatabases.created(draft.state(), SourceAddresses.created(draft.state(), service)));
+    draft.put(OpenedDatabases.created(SourceAddresses.created(service)));
     new ImageRules(draft, now).deployed(given);
     announceVolumes(id);
     return id;
@@ -109,8 +105,7 @@ final class ServiceRequests {
     PortRules.check(draft.state(), service.withSpec(given));
     InPlaceNetworkRules.check(draft.state(), service.withSpec(given));
     RouteRules.check(draft.state(), service.withSpec(given));
-    handler.allManagersKnow(service.withSpec(given).feature());
-    fits(service.withSpec(given));
+    CapacityCheck.requireTasks(draft.state(), service.withSpec(given));
     checkData(service.withSpec(given));
     var before = draft.state();
     var image = service.spec().taskTemplate().containerSpec().image();
@@ -139,10 +134,9 @@ final class ServiceRequests {
   }
 
   /// The spec with the names of what commands have set, for `skep up`. A deployment brings its own.
-  /// An older manager would drop them.
   private ServiceSpec recorded(Service service, ServiceSpec given) {
     var state = draft.state();
-    if (service.stack().isEmpty() || !state.managersWithout(Feature.COMMAND_CHANGES).isEmpty()) {
+    if (service.stack().isEmpty()) {
       return given.withSetByCommand(List.of());
     }
     UnaryOperator<String> names =
@@ -175,8 +169,7 @@ final class ServiceRequests {
             .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
-    draft.put(
-        OpenedDatabases.changed(before, service, SourceAddresses.changed(before, service, next)));
+    draft.put(OpenedDatabases.changed(service, SourceAddresses.changed(before, service, next)));
     new TrialRequests(draft, now).changed(before, service, next, isRollback);
     new ImageRules(draft, now).deployed(given);
   }
@@ -241,15 +234,6 @@ final class ServiceRequests {
     return FileRules.referenced(state, new NetworkRules(state).attached(asked), choice);
   }
 
-  private void fits(Service service) {
-    var state = draft.state();
-    CapacityCheck.requireTasks(state, service);
-    if (!state.managersWithout(Feature.LARGE_SWARMS).isEmpty()
-        && Capacity.needsLargeSwarms(state, service)) {
-      handler.allManagersKnow(Feature.LARGE_SWARMS);
-    }
-  }
-
   /// A new update replaces any previous one. A job has none: it runs again.
   private Service begun(Service service, boolean isRollback) {
     boolean isJob = service.spec().mode().isJob();
@@ -280,7 +264,6 @@ final class ServiceRequests {
   }
 
   String ignoreCluster(ControlRequest.IgnoreCluster request) {
-    handler.allManagersKnow(Feature.CLUSTERS);
     var task = Lookup.find(draft.state(), Task.KIND, request.task());
     if (request.restarts()) {
       return restart(task.withIgnoresCluster(Optional.of(true)));
@@ -300,7 +283,6 @@ final class ServiceRequests {
 
   private void ignoreClusterIfDue(Task task) {
     if (MemberStops.isDue(draft.state(), task)) {
-      handler.allManagersKnow(Feature.CLUSTERS);
       draft.put(task.withIgnoresCluster(Optional.of(true)));
     }
   }
@@ -333,11 +315,10 @@ final class ServiceRequests {
     var state = draft.state();
     var service = Lookup.service(state, order.service());
     var tasks = state.tasksOfService(service.id()).values();
-    handler.allManagersKnow(Feature.STOPPED_CONTAINERS);
-    if (!ContainerOrders.appliesTo(service, tasks, state.nodes().values())) {
+    if (!ContainerOrders.appliesTo(service)) {
       throw new ControlException(
           Kind.PRECONDITION,
-          "the containers of %s do not outlive a stop: it is a job, does not run in place, or its node has an older skep"
+          "the containers of %s do not outlive a stop: it is a job, or does not run in place"
               .formatted(service.name()),
           "use `skep stop`, `start` or `restart`");
     }

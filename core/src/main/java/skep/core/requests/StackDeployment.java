@@ -457,7 +457,7 @@ final class StackDeployment {
   /// Reserves the fixed addresses of a database cluster's member for the member's next task. Does
   /// nothing for other services.
   private void reserveAddresses(Service service) {
-    var reserved = MemberAddresses.reserved(draft.state(), service);
+    var reserved = MemberAddresses.reserved(service);
     if (!request.editsVersions()
         && !reserved.equals(service)
         && !MemberAddresses.needsNewTask(draft.state(), service)) {

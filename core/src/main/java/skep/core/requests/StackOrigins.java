@@ -10,8 +10,6 @@ import skep.core.store.Draft;
 import skep.core.store.StoreAction;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
-import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.WrittenPaths;
@@ -51,8 +49,7 @@ public final class StackOrigins {
     // Only the deployments of `skep up` have an origin.
     request.origin().ifPresent(origin -> ServiceSpecCheck.size("origin", origin, BYTES_MAX));
     var stored = before.object(StackOrigin.KIND, stack);
-    var given =
-        request.origin().map(origin -> origin.withHostData(hostData(before, origin, stored)));
+    var given = request.origin().map(origin -> origin.withHostData(hostData(origin, stored)));
     boolean isChanged =
         draft.batch().actions().stream()
             .anyMatch(action -> action instanceof StoreAction.Put(Service _));
@@ -61,10 +58,9 @@ public final class StackOrigins {
       if (stored.isPresent() && (isReplaced || request.terms().changesSite())) {
         draft.remove(StackOrigin.KIND, stack);
       }
-    } else if (before.managersWithout(Feature.STACK_ORIGINS).isEmpty()
-        && (isChanged || stored.filter(old -> isAlike(old, given.get())).isEmpty())) {
+    } else if (isChanged || stored.filter(old -> isAlike(old, given.get())).isEmpty()) {
       var origin = given.get();
-      var source = isChanged ? source(before, origin) : stored.flatMap(StackOrigin::source);
+      var source = isChanged ? origin.source() : stored.flatMap(StackOrigin::source);
       draft.put(
           new StackOrigin(
               stack,
@@ -86,17 +82,7 @@ public final class StackOrigins {
     }
   }
 
-  /// The commit's subject is left out until all managers know that field.
-  static Optional<RevisionSource> source(ClusterState state, StackOrigin origin) {
-    boolean isKnown = state.managersWithout(Feature.COMMIT_SUBJECTS).isEmpty();
-    return origin.source().map(source -> isKnown ? source : source.withSubject(Optional.empty()));
-  }
-
-  private static Optional<WrittenPaths> hostData(
-      ClusterState state, StackOrigin given, Optional<StackOrigin> stored) {
-    if (!state.managersWithout(Feature.HOST_DATA).isEmpty()) {
-      return Optional.empty();
-    }
+  private static Optional<WrittenPaths> hostData(StackOrigin given, Optional<StackOrigin> stored) {
     return given
         .hostData()
         .or(() -> stored.flatMap(StackOrigin::hostData))

@@ -76,7 +76,7 @@ record TrialRequests(Draft draft, Instant now) {
       return;
     }
     rollout.canary().ifPresent(it -> draft.put(Canary.begun(next, it.progress().rule(), now)));
-    if (next.stack().isEmpty() || next.spec().runsToEnd() || !Trials.canStore(before)) {
+    if (next.stack().isEmpty() || next.spec().runsToEnd()) {
       return;
     }
     boolean oldRuns =
@@ -90,7 +90,6 @@ record TrialRequests(Draft draft, Instant now) {
                 known.hasFailed() && image(old).equals(image(next))
                     ? known.withReason(FAILED_BEFORE)
                     : gated(
-                        before,
                         Comparison.begun(
                             known.takesBack(),
                             known.followsVisitors(),
@@ -139,13 +138,13 @@ record TrialRequests(Draft draft, Instant now) {
             || (comparison.awaitsUrl()
                 && UrlTargets.hasUrl(state, Revisions.servicesOf(state, service.stack())));
     return overlaps && canTell && RolloutLabels.compares(service.labels())
-        ? Optional.of(gated(state, comparison))
+        ? Optional.of(gated(comparison))
         : Optional.empty();
   }
 
   /// New tasks get visitors when the leader admits them, if it sends requests at all.
-  private static Comparison gated(ClusterState state, Comparison comparison) {
-    return comparison.urlTimeout().isPositive() && Trials.canStoreEvidence(state)
+  private static Comparison gated(Comparison comparison) {
+    return comparison.urlTimeout().isPositive()
         ? comparison.withAdmitted(Optional.of(List.of()))
         : comparison;
   }

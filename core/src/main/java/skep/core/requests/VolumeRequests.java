@@ -18,10 +18,10 @@ import skep.core.volumes.HomeSearch;
 import skep.core.volumes.SupersededCopies;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.NodeVolumes;
 import skep.model.RetiredCopy;
 import skep.model.Service;
 import skep.model.StandbyPolicy;
@@ -255,9 +255,11 @@ final class VolumeRequests {
     }
   }
 
-  /// A node that cannot report is taken at the user's word.
+  /// The user's word counts for a node that is away and has never reported its volumes, such as a
+  /// worker that still runs the first release.
   private void requireCopy(String name, Node node, boolean mayBeEmpty) {
-    boolean isUnknown = !VolumeFacts.canReport(node);
+    boolean isUnknown =
+        !VolumeFacts.isReady(node) && state.object(NodeVolumes.KIND, node.id()).isEmpty();
     if (!mayBeEmpty && !isUnknown && facts.copy(node.id(), name).isEmpty()) {
       var copies = new CopyFacts(facts);
       var homes = facts.homes(name);
@@ -362,8 +364,7 @@ final class VolumeRequests {
   private Optional<Instant> divergedAt(String nodeId, List<Home> replaced) {
     boolean isDiverged =
         replaced.stream().anyMatch(home -> home.nodeId().equals(nodeId))
-            && state.node(nodeId).filter(node -> !VolumeFacts.isReady(node)).isPresent()
-            && state.managersWithout(Feature.DIVERGED_DATA).isEmpty();
+            && state.node(nodeId).filter(node -> !VolumeFacts.isReady(node)).isPresent();
     return isDiverged ? Optional.of(now) : Optional.empty();
   }
 

@@ -10,7 +10,6 @@ import skep.core.store.Draft;
 import skep.model.Deployment;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Feature;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceRevision;
@@ -121,7 +120,7 @@ public final class BadReleases {
             .filter(last ->
                 state.service(service.id()).stream()
                     .anyMatch(next -> !Revisions.isSame(last.spec(), next.spec())));
-    if (left.isEmpty() || !state.managersWithout(Feature.BAD_RELEASES).isEmpty()) {
+    if (left.isEmpty()) {
       return;
     }
     var own = left.get();

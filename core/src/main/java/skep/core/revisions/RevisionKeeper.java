@@ -12,7 +12,6 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.HeapCost;
 import skep.core.store.StoreAction;
-import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.Service;
@@ -26,7 +25,7 @@ import skep.text.ImageName;
 /// rollback made it, and removes those beyond the limits.
 ///
 /// Nothing is stored before a service's first change, so an unchanged service needs no second copy
-/// of its spec and does not raise the swarm's feature level.
+/// of its spec.
 public final class RevisionKeeper {
   /// For each service, with the current one.
   public static final int COUNT_MAX = 10;
@@ -73,7 +72,6 @@ public final class RevisionKeeper {
 
   private static void recordChanges(
       ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack) {
-    var after = draft.state();
     var changed = new ArrayList<Service>();
     for (var action : draft.batch().actions()) {
       if (action instanceof StoreAction.Put(Service service) && isChange(before, service)) {
@@ -84,7 +82,7 @@ public final class RevisionKeeper {
         draft.batch().actions().stream()
             .anyMatch(action ->
                 action instanceof StoreAction.Remove && action.kind().equals(Service.KIND));
-    if ((changed.isEmpty() && !isRemoval) || !after.managersWithout(Feature.REVISIONS).isEmpty()) {
+    if (changed.isEmpty() && !isRemoval) {
       return;
     }
     var members = new TreeMap<String, Service>();

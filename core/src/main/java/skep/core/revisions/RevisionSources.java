@@ -5,7 +5,6 @@ import java.util.function.Predicate;
 import skep.core.store.ClusterState;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
-import skep.model.Feature;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.StackOrigin;
@@ -18,9 +17,6 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
 
   /// For a service whose spec has changed in the pass.
   Optional<RevisionSource> of(Service service) {
-    if (!after.managersWithout(Feature.STACK_ORIGINS).isEmpty()) {
-      return Optional.empty();
-    }
     if (isAskedBack.test(service) || service.rollout().isRollback()) {
       // The revision to which a stack returns may be removed before this one.
       return RevisionTrust.deployments(after, service.stack()).stream()

@@ -1,7 +1,6 @@
 package skep.core.revisions;
 
 import java.util.List;
-import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Deployment;
@@ -40,15 +39,13 @@ public final class RevisionTrust {
             .filter(each -> each.services().stream().anyMatch(it -> it.id().equals(service.id())))
             .map(Deployment::verdict)
             .toList();
-    return !Trials.canStore(state)
-        || verdicts.isEmpty()
-        || verdicts.contains(DeploymentVerdict.SUCCEEDED);
+    return verdicts.isEmpty() || verdicts.contains(DeploymentVerdict.SUCCEEDED);
   }
 
   /// For a service that this pass has changed. Outside a deployment, a template keeps the trust
   /// that it had, and a job has no update that could complete.
   static boolean ofChanged(ClusterState state, Service service) {
-    if (service.stack().isEmpty() || !Trials.canStore(state)) {
+    if (service.stack().isEmpty()) {
       return true;
     }
     if (deployments(state, service.stack()).stream().anyMatch(each -> each.revision() == 0)) {

@@ -5,7 +5,6 @@ import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.model.ClientAddress;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
 import skep.model.RouteLabels;
@@ -22,8 +21,8 @@ public final class SourceAddresses {
   private SourceAddresses() {}
 
   /// A new service, as it is to be stored.
-  public static Service created(ClusterState state, Service service) {
-    return since(state, service, ALL_TASKS);
+  public static Service created(Service service) {
+    return since(service, ALL_TASKS);
   }
 
   /// A service after a change, as it is to be stored. Applications may trust the gateway as their
@@ -35,11 +34,9 @@ public final class SourceAddresses {
     }
     var live = state.tasksOfService(after.id()).values().stream().filter(Task::isLive).toList();
     if (live.isEmpty() || live.stream().anyMatch(task -> after.isOutdated(task, state::node))) {
-      return since(state, after, after.specVersion());
+      return since(after, after.specVersion());
     }
-    return onBothFamilies(after).equals(onBothFamilies(before))
-        ? after
-        : since(state, after, ALL_TASKS);
+    return onBothFamilies(after).equals(onBothFamilies(before)) ? after : since(after, ALL_TASKS);
   }
 
   /// The first `up` after an upgrade may narrow a port to one family, with unchanged files.
@@ -52,10 +49,8 @@ public final class SourceAddresses {
             .toList());
   }
 
-  private static Service since(ClusterState state, Service service, Version version) {
-    return state.managersWithout(Feature.CLIENT_ADDRESSES).isEmpty()
-        ? service.withAddressesSince(Optional.of(version))
-        : service;
+  private static Service since(Service service, Version version) {
+    return service.withAddressesSince(Optional.of(version));
   }
 
   /// For connections through a published port. Only the node itself reaches a loopback port, and a

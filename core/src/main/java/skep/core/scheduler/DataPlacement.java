@@ -26,7 +26,6 @@ import skep.core.volumes.VolumeTexts;
 import skep.core.volumes.VolumeUser;
 import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.NodeAbility;
 import skep.model.Service;
@@ -190,10 +189,8 @@ final class DataPlacement {
       hold(task, refusal(group, peers, filters));
       return;
     }
-    if (facts.canStore()) {
-      group.fresh().forEach(user -> settle(user, load.get().node()));
-      group.located().forEach(this::join);
-    }
+    group.fresh().forEach(user -> settle(user, load.get().node()));
+    group.located().forEach(this::join);
     if (isPending) {
       assign(task, load.get(), lastNode(task));
     }
@@ -271,11 +268,9 @@ final class DataPlacement {
   }
 
   /// Prefers the node with the task's bind-mounted data, then nodes that suit the replicas of other
-  /// services on the volume too, and nodes that can check a volume.
+  /// services on the volume too.
   private Optional<NodeLoad> firstHome(Task task, List<NodeFilter> filters) {
-    var checking = new ArrayList<>(filters);
-    checking.add(new NodeFilter.KnownFeature(Feature.VOLUMES));
-    var ideal = new ArrayList<>(checking);
+    var ideal = new ArrayList<>(filters);
     facts.needs(task).stream()
         .flatMap(user -> facts.usersOf(user.volume()).stream())
         .filter(facts::isPerNode)
@@ -285,7 +280,6 @@ final class DataPlacement {
         .filter(node -> !hasFailedOn(task, node))
         .flatMap(node -> suitable(node.id(), filters))
         .or(() -> best(task, ideal))
-        .or(() -> best(task, checking))
         .or(() -> best(task, filters));
   }
 

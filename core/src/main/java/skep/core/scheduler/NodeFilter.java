@@ -12,10 +12,8 @@ import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
 import skep.core.volumes.VolumeFacts;
 import skep.model.Constraint;
-import skep.model.Feature;
 import skep.model.GenericResource;
 import skep.model.Network;
-import skep.model.NetworkMtu;
 import skep.model.NodeDescription.Platform;
 import skep.model.PortConfig;
 import skep.model.SoftMemoryLimit;
@@ -63,19 +61,8 @@ sealed interface NodeFilter {
     if (isEncrypted) {
       filters.add(new Encryption());
     }
-    // Earlier versions cannot create devices that are too small for IPv6.
-    if (task.networks().stream()
-        .flatMap(each -> state.object(Network.KIND, each.network().id()).stream())
-        .flatMap(network -> network.storedMtu().stream())
-        .anyMatch(mtu -> mtu < NetworkMtu.IPV6_MIN)) {
-      filters.add(new KnownFeature(Feature.NETWORK_MTU));
-    }
     if (state.encryptsPorts() && task.endpoint().ports().stream().anyMatch(p -> !p.isHostMode())) {
       filters.add(new PortTunnels());
-    }
-    var feature = task.feature();
-    if (!feature.equals(Feature.NONE)) {
-      filters.add(new KnownFeature(feature));
     }
     if (DataMounts.hasVolumes(task.spec())) {
       addVolumes(new VolumeFacts(state), task, filters);
@@ -111,9 +98,9 @@ sealed interface NodeFilter {
         continue;
       }
       var name = DataMounts.use(mount, task, facts.state().service(task.serviceId())).name();
-      if (facts.volume(name).filter(volume -> volume.spec().hasDriverConfig()).isPresent()) {
-        filters.add(new KnownFeature(Feature.CONTAINER_OPTIONS));
-      } else if (task.slot() > 0 && facts.ownStorage(name) == Storage.SHARED) {
+      boolean isDefined =
+          facts.volume(name).filter(volume -> volume.spec().hasDriverConfig()).isPresent();
+      if (!isDefined && task.slot() > 0 && facts.ownStorage(name) == Storage.SHARED) {
         filters.add(new SharedVolume(name, facts.copies(name).keySet()));
       }
     }
@@ -271,19 +258,6 @@ sealed interface NodeFilter {
     @Override
     public String explain(int nodes) {
       return onNodes("published ports cannot be encrypted (skep doctor says why)", nodes);
-    }
-  }
-
-  /// The node's version of skep knows all that the task needs.
-  record KnownFeature(Feature feature) implements NodeFilter {
-    @Override
-    public boolean check(NodeLoad load) {
-      return load.node().description().level() >= feature.level();
-    }
-
-    @Override
-    public String explain(int nodes) {
-      return onNodes(feature.name() + " needs a newer version of skep", nodes);
     }
   }
 

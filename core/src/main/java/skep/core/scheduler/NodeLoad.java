@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
-import skep.model.Feature;
 import skep.model.GenericResource;
 import skep.model.Node;
 import skep.model.NodeAbility;
@@ -88,13 +87,10 @@ final class NodeLoad {
     return freeGeneric;
   }
 
-  /// An older node lets a task wait for any other with the same number, whatever its address is.
   boolean isPortUsed(PortConfig port) {
-    boolean isOld = node.description().level() < Feature.BOUND_PORTS.level();
-    var wanted = isOld ? port.withHostIps(List.of()) : port;
     return Stream.concat(
             stored.hostPorts().values().stream().flatMap(List::stream), placedPorts.stream())
-        .anyMatch(wanted::overlaps);
+        .anyMatch(port::overlaps);
   }
 
   /// Places `task` on this node.

@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.util.List;
 import skep.core.store.ClusterState.RequestOutcome;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.Feature;
 
 /// A log entry: changes that take effect together, based on one known state.
 ///
@@ -11,7 +12,7 @@ import skep.model.ClusterObject.ObjectKind;
 ///   leader that does not know it yet cannot overwrite its successor's changes
 /// @param actions at most one per object, in order
 /// @param outcomes results of the client requests that caused the batch
-/// @param level lowest {@link skep.model.Feature} level that can read it
+/// @param level lowest {@link Feature} level that can read it
 @Json
 public record Batch(
     @Json.Property("BaseRevision") long baseRevision,
@@ -25,9 +26,9 @@ public record Batch(
     outcomes = List.copyOf(outcomes);
   }
 
-  /// A batch that every version of skep can read.
+  /// A batch that every manager of a running swarm can read.
   public Batch(long baseRevision, List<StoreAction> actions, List<RequestOutcome> outcomes) {
-    this(baseRevision, actions, outcomes, 0);
+    this(baseRevision, actions, outcomes, Feature.OLDEST_LEVEL);
   }
 
   /// Whether objects of a kind may have changed. A batch without actions stands for a snapshot.

@@ -236,8 +236,9 @@ public record ClusterState(
 
   /// Managers whose version of skep does not know `feature`. The leader may write the feature when
   /// there are none. A feature in use stays allowed, because no older manager can join after that.
+  /// No manager runs a release below [Feature#OLDEST_LEVEL], whatever its stored description says.
   public List<Node> managersWithout(Feature feature) {
-    return feature.level() <= level
+    return feature.level() <= Math.max(level, Feature.OLDEST_LEVEL)
         ? List.of()
         : nodes().values().stream()
             .filter(Node::isManagerOrToBe)

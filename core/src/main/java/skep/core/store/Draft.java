@@ -9,7 +9,6 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Feature;
-import skep.model.Task;
 
 /// A batch under construction: each step sees the state with all earlier steps applied. Not
 /// thread-safe; used for one pass of the leader loop.
@@ -18,14 +17,18 @@ public final class Draft {
 
   private final ClusterState base;
   private ClusterState state;
+
+  /// At least [Feature#OLDEST_LEVEL], so that a manager of an older release stops at the batch and
+  /// does not drop the fields that it does not know.
   private int level;
+
   private final SequencedMap<Key, StoreAction> actions = new LinkedHashMap<>();
   private final List<RequestOutcome> outcomes = new ArrayList<>();
 
   public Draft(ClusterState base) {
     this.base = base;
     this.state = base;
-    this.level = base.level();
+    this.level = Math.max(base.level(), Feature.OLDEST_LEVEL);
   }
 
   /// The state with all changes so far. Objects written in this draft have their future version.
@@ -44,11 +47,6 @@ public final class Draft {
     add(new StoreAction.Put(object));
   }
 
-  /// Makes the batch require `feature`, like {@link #put}.
-  public void require(Feature feature) {
-    level = Math.max(level, feature.level());
-  }
-
   public void remove(ObjectKind<?> kind, String id) {
     add(new StoreAction.Remove(kind, id));
   }
@@ -59,22 +57,12 @@ public final class Draft {
         switch (action) {
           case StoreAction.Put(var object) -> {
             level = Math.max(level, object.feature().level());
-            yield new StoreAction.Put(storable(object).withVersion(nextVersion()));
+            yield new StoreAction.Put(object.withVersion(nextVersion()));
           }
           case StoreAction.Remove remove -> remove;
         };
     actions.put(new Key(action.kind(), action.id()), versioned);
     state = state.with(versioned);
-  }
-
-  /// Leaves out a task's cause until all managers support it, so that storing a cause never raises
-  /// the feature level.
-  private ClusterObject storable(ClusterObject object) {
-    return object instanceof Task task
-            && task.status().storedCause().isPresent()
-            && !state.managersWithout(task.status().storedCause().get().feature()).isEmpty()
-        ? task.withStatus(task.status().withoutCause())
-        : object;
   }
 
   /// Like {@link #add}, but after all other actions.

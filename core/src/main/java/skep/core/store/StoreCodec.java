@@ -20,11 +20,14 @@ import skep.model.TaskSpec;
 /// Format of batches and snapshots: a format byte, then JSON with the model's own names. People can
 /// read a log in JSON, and fields can be added.
 ///
-/// Content that needs a {@link Feature} level above 0 has another format byte, followed by the
-/// level. Versions without levels refuse it instead of dropping unknown fields.
+/// The format byte is followed by the {@link Feature} level that a reader needs. Content of level 0
+/// has another format byte, and no level.
 ///
-/// From {@link Feature#LARGE_SWARMS} on, a task's spec is the string `"shared"` where {@link
-/// SharedSpecs} can tell it from the state or from earlier objects.
+/// From [#SHARED_SPECS_LEVEL] on, a task's spec is the string `"shared"` where {@link SharedSpecs}
+/// can tell it from the state or from earlier objects.
+///
+/// New batches have at least [Feature#OLDEST_LEVEL]. A stored batch or state of a lower level is
+/// encoded in the form of its own level.
 ///
 /// Thread-safe.
 public final class StoreCodec {
@@ -32,6 +35,9 @@ public final class StoreCodec {
 
   /// The level follows in one byte.
   private static final byte FORMAT_WITH_LEVEL = 2;
+
+  /// The first level at which tasks share their specs.
+  private static final int SHARED_SPECS_LEVEL = 5;
 
   /// Approximate size of a snapshot chunk, which must fit into a message of the transport.
   static final int CHUNK_BYTES = 200_000;
@@ -48,8 +54,7 @@ public final class StoreCodec {
 
   /// Omits the specs that the state before the batch has, if the batch's level allows it.
   public static byte[] encode(Batch batch, ClusterState before) {
-    return batch.level() >= Feature.LARGE_SWARMS.level()
-            && batch.baseRevision() == before.revision()
+    return batch.level() >= SHARED_SPECS_LEVEL && batch.baseRevision() == before.revision()
         ? encode(mapped(batch, new SharedSpecs(before)::omit))
         : encode(batch);
   }
@@ -125,7 +130,7 @@ public final class StoreCodec {
     chunks.add(state.level() == 0 ? revision : joined(levelled(state.level()), revision));
     var lines = new ByteArrayOutputStream();
     var specs = new SharedSpecs(ClusterState.EMPTY);
-    boolean isShared = state.level() >= Feature.LARGE_SWARMS.level();
+    boolean isShared = state.level() >= SHARED_SPECS_LEVEL;
     for (var kind : ObjectKind.all()) {
       for (var object : state.all(kind).values()) {
         var put = new StoreAction.Put(object);

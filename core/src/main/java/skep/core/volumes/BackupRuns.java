@@ -18,7 +18,6 @@ import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupRunBuilder;
-import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.Node.NodeState;
 import skep.model.StoredFile.Secret;
@@ -43,9 +42,6 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
   /// The records that are to change now.
   public List<VolumeBackup> changes() {
     var state = facts.state();
-    if (!state.managersWithout(Feature.VOLUME_BACKUPS).isEmpty()) {
-      return List.of();
-    }
     var stored = state.all(VolumeBackup.KIND);
     var labelled = BackupLabels.all(facts);
     var all = new TreeMap<String, VolumeBackup>(stored);
@@ -89,12 +85,6 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
       return backup.isFromLabels() ? unscheduled(backup).withIsFromLabels(false) : backup;
     }
     try {
-      if (labels.get().plan().verify().isPresent() && !isChecking()) {
-        var plan = BackupLabels.checked(labels.get()).withVerify(Optional.empty());
-        return planned(backup, plan)
-            .withIsFromLabels(true)
-            .withFailure("its verify labels need a newer version of skep on all managers");
-      }
       return backup.isFromLabels() && backup.plan().equals(Optional.of(labels.get().plan()))
           ? backup
           : planned(backup, BackupLabels.checked(labels.get())).withIsFromLabels(true);
@@ -167,9 +157,7 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
   public BackupRun resticRun(String volume, BackupPlan plan, List<String> arguments)
       throws BackupObstacle {
     requireSecrets(facts.state(), plan.repository());
-    var sources = new BackupSources(facts);
-    var source = sources.find(volume, plan, false);
-    sources.require(source.nodeId(), Feature.RESTIC_RUNS);
+    var source = new BackupSources(facts).find(volume, plan, false);
     return new BackupRun(
         ids.get(), plan, false, source, now, "", Optional.empty(), Optional.of(arguments));
   }
@@ -233,20 +221,10 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
         .withFailures(0);
   }
 
-  /// Whether all managers can store verifications and holds of retention.
-  public boolean isChecking() {
-    return facts.state().managersWithout(Feature.BACKUP_CHECKS).isEmpty();
-  }
-
   /// With the result of its run, and what its node reports of retention.
   public VolumeBackup ended(
       VolumeBackup backup, BackupResult result, Optional<BackupRetention> report) {
-    return ended(
-        report
-            .filter(_ -> isChecking())
-            .map(it -> RetentionGuard.reported(backup, it))
-            .orElse(backup),
-        result);
+    return ended(report.map(it -> RetentionGuard.reported(backup, it)).orElse(backup), result);
   }
 
   /// With the result of its run.

@@ -11,7 +11,6 @@ import java.util.function.BiPredicate;
 import skep.core.volumes.InPlaceFiles.FileWriter;
 import skep.model.BackupPlan;
 import skep.model.BackupPlan.BackupMethod;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -37,14 +36,13 @@ public record BackupSources(VolumeFacts facts) {
     }
   }
 
-  /// Returns the source of a run, whose node must support all features of the plan.
+  /// Returns the source of a run.
   ///
   /// @param isBackup false if the run only reads the repository
   BackupSource find(String name, BackupPlan plan, boolean isBackup) throws BackupObstacle {
     var method =
         plan.method() == BackupMethod.DUMP && !isBackup ? BackupMethod.LIVE : plan.method();
     var source = find(name, plan.service(), method);
-    require(source.nodeId(), plan.feature());
     if (plan.loadCommand().isPresent()) {
       requireWhole(name);
     }
@@ -60,13 +58,6 @@ public record BackupSources(VolumeFacts facts) {
       throw new BackupObstacle(
           "services mount parts of volume %s, and a dump has to stand for all of it; give the database a volume of its own"
               .formatted(name));
-    }
-  }
-
-  public void require(String nodeId, Feature feature) throws BackupObstacle {
-    var node = facts.state().node(nodeId).orElseThrow();
-    if (node.description().level() < feature.level()) {
-      throw new BackupObstacle("node %s needs a newer version of skep".formatted(node.name()));
     }
   }
 
@@ -125,7 +116,6 @@ public record BackupSources(VolumeFacts facts) {
     var node =
         facts.state().nodes().values().stream()
             .filter(each -> each.managerStatus().isPresent() && VolumeFacts.isReady(each))
-            .filter(each -> each.description().level() >= Feature.STATE_BACKUPS.level())
             .min(Comparator.comparing(Node::name))
             .orElseThrow(() -> new BackupObstacle("no manager is ready"));
     return new BackupSource(
@@ -184,7 +174,6 @@ public record BackupSources(VolumeFacts facts) {
       var state = node.map(known -> known.status().state().wire()).orElse("removed");
       throw new BackupObstacle("node %s is %s".formatted(nodeName, state));
     }
-    require(nodeId, Feature.VOLUME_BACKUPS);
     return node.get();
   }
 

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.model.Constraint;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
@@ -34,11 +33,6 @@ public record CopyFacts(VolumeFacts volumes) {
 
   public ClusterState state() {
     return volumes.state();
-  }
-
-  /// Whether the node's version of skep can send and keep copies.
-  public static boolean canCopy(Node node) {
-    return node.description().level() >= Feature.VOLUME_COPIES.level();
   }
 
   public Stream<VolumeMove> runningMoves() {

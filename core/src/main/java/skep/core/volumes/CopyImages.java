@@ -14,7 +14,6 @@ import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.CopyJob.JobImage;
 import skep.model.CopyLocation;
-import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.Standby;
 import skep.model.Task.TaskState;
@@ -27,8 +26,7 @@ public final class CopyImages {
 
   /// Whether a move begins with round 0, in which its target pulls.
   public static boolean comeFirst(ClusterState state, VolumeMove move) {
-    return canPull(state, move.target())
-        && !images(state, move.volumes(), move.target(), false).isEmpty();
+    return !images(state, move.volumes(), false).isEmpty();
   }
 
   /// Whether a node may fetch this pushed image for a copy.
@@ -38,19 +36,18 @@ public final class CopyImages {
         .anyMatch(image -> PushedImage.idIn(image.name()).equals(Optional.of(imageId)));
   }
 
-  static Optional<CopyJob> job(ClusterState state, VolumeMove move) {
-    return Optional.of(move.target())
-        .filter(target -> canPull(state, target))
-        .map(target -> job(move.id(), target, images(state, move.volumes(), target, false)));
+  static CopyJob job(ClusterState state, VolumeMove move) {
+    return job(move.id(), move.target(), images(state, move.volumes(), false));
   }
 
   /// Runs beside each round, and its outcome changes nothing: the data matters more.
   static Optional<CopyJob> job(ClusterState state, Standby standby) {
+    if (standby.roundId().isEmpty()) {
+      return Optional.empty();
+    }
     return standby
         .target()
-        .filter(target -> !standby.roundId().isEmpty() && canPull(state, target))
-        .map(target ->
-            job(standby.roundId(), target, images(state, standby.volumes(), target, true)))
+        .map(target -> job(standby.roundId(), target, images(state, standby.volumes(), true)))
         .filter(job -> !job.images().isEmpty());
   }
 
@@ -67,26 +64,15 @@ public final class CopyImages {
         false);
   }
 
-  private static boolean canPull(ClusterState state, CopyLocation target) {
-    return state
-        .node(target.nodeId())
-        .filter(node -> node.description().level() >= Feature.COPY_IMAGES.level())
-        .isPresent();
-  }
-
   /// Only those of running tasks, so that a broken service does not hold its data back.
   ///
   /// @param isRepeated whether an image that the node has will do, without a request to a registry
   private static List<JobImage> images(
-      ClusterState state,
-      SortedMap<String, Marker> volumes,
-      CopyLocation target,
-      boolean isRepeated) {
+      ClusterState state, SortedMap<String, Marker> volumes, boolean isRepeated) {
     var facts = new CopyFacts(state);
-    int level = state.node(target.nodeId()).map(node -> node.description().level()).orElse(0);
     return facts.tasks(facts.homes(volumes)).stream()
         .filter(task -> task.isLive() && task.state() == TaskState.RUNNING)
-        .map(task -> RegistryLogins.forLevel(RegistryLogins.forNode(state, task), level))
+        .map(task -> RegistryLogins.forNode(state, task))
         .map(task -> task.spec().containerSpec())
         .filter(container -> !HostPins.isOne(container.image()))
         .map(container -> forPull(container, isRepeated))

@@ -51,7 +51,7 @@ public final class CopyJobs {
 
   private static Optional<CopyJob> job(ClusterState state, VolumeMove move) {
     if (move.phase() == MovePhase.COPYING && move.round() == 0) {
-      return CopyImages.job(state, move);
+      return Optional.of(CopyImages.job(state, move));
     }
     Optional<CopyAction> action =
         switch (move.phase()) {
@@ -113,8 +113,7 @@ public final class CopyJobs {
       String sourceId,
       Duration maxPause) {
     var known = new VolumeFacts(state).newer().roundsIn(copy);
-    boolean checks = VolumeReports.storesRounds(state);
-    return new CopyJob(id, action, copy, volumes, sourceId, maxPause, List.of(), known, checks);
+    return new CopyJob(id, action, copy, volumes, sourceId, maxPause, List.of(), known, true);
   }
 
   /// The node's job that `outcome` ends; empty if it is not wanted any more.

@@ -46,7 +46,7 @@ public final class DriverOptions {
   public static List<Volume> kept(ClusterState before, ClusterState after, String id, Instant now) {
     var old = before.service(id).map(it -> configured(before, it)).orElseGet(TreeMap::new);
     var facts = new VolumeFacts(after);
-    if (old.isEmpty() || !facts.canStore()) {
+    if (old.isEmpty()) {
       return List.of();
     }
     var next = after.service(id).map(it -> configured(before, it)).orElseGet(TreeMap::new);

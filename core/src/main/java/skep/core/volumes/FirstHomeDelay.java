@@ -25,7 +25,7 @@ public record FirstHomeDelay(String stack, Instant until) {
   /// The records to store with a service that is created by a request of its own. They have no home
   /// and the service's creation time, by which {@link #of} recognises them.
   public static List<Volume> newVolumes(VolumeFacts facts, Service service) {
-    if (service.stack().isEmpty() || RunState.of(service).isScaledToZero() || !facts.canStore()) {
+    if (service.stack().isEmpty() || RunState.of(service).isScaledToZero()) {
       return List.of();
     }
     var now = service.createdAt();

@@ -97,7 +97,7 @@ public final class HomeSearch {
         .or(() ->
             homes.values().stream().filter(home -> !belongsToOthers(home.nodeId())).findFirst())
         .<Location>map(AtHome::new)
-        .orElseGet(() -> facts.canStore() ? amongCopies() : new Nowhere());
+        .orElseGet(this::amongCopies);
   }
 
   /// Stored homes and those about to be adopted, by node id.
@@ -112,22 +112,15 @@ public final class HomeSearch {
     return homes;
   }
 
-  /// Nodes on which the last started task of a slot still runs. While homes cannot be stored, the
-  /// task history is all there is, so ended and newly assigned tasks count too.
+  /// Nodes on which the last started task of a slot still runs.
   private SortedSet<String> runningOn(VolumeUser who) {
-    boolean canStore = facts.canStore();
-    var tasks =
-        tasks(who).stream()
-            .filter(task -> !canStore || task.desiredState() != TaskState.REMOVE)
-            .toList();
     var newest = new TreeMap<Integer, Task>();
-    tasks.stream().filter(HomeSearch::hasStarted).forEach(task -> newest.put(task.slot(), task));
-    if (!canStore) {
-      tasks.stream().filter(Task::isLive).forEach(task -> newest.putIfAbsent(task.slot(), task));
-    }
+    tasks(who).stream()
+        .filter(task -> task.desiredState() != TaskState.REMOVE && hasStarted(task))
+        .forEach(task -> newest.put(task.slot(), task));
     var nodes = new TreeSet<String>();
     for (var task : newest.values()) {
-      if (!canStore || !task.state().isTerminal()) {
+      if (!task.state().isTerminal()) {
         task.nodeId().ifPresent(nodes::add);
       }
     }
@@ -195,9 +188,7 @@ public final class HomeSearch {
               .anyMatch(task ->
                   task.nodeId().equals(Optional.of(node.id()))
                       && (hasStarted(task) || task.isLive()));
-      if (ranThere && VolumeFacts.isReady(node)) {
-        copies.add(node.id());
-      } else if (ranThere || mayHaveRunOn(node)) {
+      if (ranThere || mayHaveRunOn(node)) {
         silent.add(node);
       }
     }
@@ -237,7 +228,7 @@ public final class HomeSearch {
   private boolean mayHaveRunOn(Node node) {
     var created = user.service().createdAt();
     return user.allows(node)
-        && (VolumeFacts.isReady(node) || node.updatedAt().isAfter(created))
+        && node.updatedAt().isAfter(created)
         && state.tasksOfService(user.service().id()).values().stream()
             .allMatch(task -> task.createdAt().isAfter(created.plusSeconds(1)));
   }

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task.TaskState;
@@ -148,9 +147,7 @@ public final class HomeUpdates {
         home.withNodeId(node.id()).withMarker(marker).withState(HomeState.MARKED).withSince(now);
     var moved = volume.minusHome(home.nodeId()).plusHome(refreshed(next));
     // This swarm may have written to the old home, unless its tasks have waited for this report.
-    boolean isDiverged =
-        (!home.isInDoubt() || facts.isInUseOn(home.nodeId(), name))
-            && state.managersWithout(Feature.DIVERGED_DATA).isEmpty();
+    boolean isDiverged = !home.isInDoubt() || facts.isInUseOn(home.nodeId(), name);
     var divergedAt = Optional.of(now).filter(_ -> isDiverged);
     return marker.equals(home.marker())
         ? moved
@@ -208,8 +205,8 @@ public final class HomeUpdates {
     return home.withIsFixed(home.isFixed() || (!isReady && facts.isInUseOn(home.nodeId(), name)));
   }
 
-  /// A node that reports volumes says by itself that it has created one. Until then, and for older
-  /// nodes, a task's container proves it. Not for a chosen home: earlier tasks had another volume.
+  /// A node reports by itself that it has created a volume. Until then, a task's container proves
+  /// it. Not for a chosen home: earlier tasks had another volume.
   private boolean hasRunAt(Home home) {
     return !home.isFixed()
         && facts

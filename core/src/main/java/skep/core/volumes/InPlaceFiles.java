@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.spec.DataMounts;
@@ -23,18 +22,13 @@ public final class InPlaceFiles {
   /// @param isOnlyData whether the service writes nothing else that is backed up
   public record FileWriter(Service service, String nodeId, boolean isOnlyData) {}
 
-  /// By the name of each file that needs backups of its own, and whose node and managers can make
-  /// them.
+  /// By the name of each file that needs backups of its own.
   public static SortedMap<String, List<FileWriter>> all(ClusterState state) {
     var files = new TreeMap<String, List<FileWriter>>();
-    if (!state.managersWithout(Feature.FILE_BACKUPS).isEmpty()) {
-      return files;
-    }
     for (var origin : state.all(StackOrigin.KIND).values()) {
       origin
           .inPlace()
           .flatMap(site -> state.node(site.nodeId()))
-          .filter(node -> node.description().level() >= Feature.FILE_BACKUPS.level())
           .ifPresent(node -> add(files, servicesOf(state, origin.id()), node.id()));
     }
     return files;

@@ -68,9 +68,6 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
     if (facts.isLost(move.sourceId())) {
       return Optional.of(lost(move.sourceId(), move.sourceName()));
     }
-    if (facts.state().node(move.sourceId()).filter(CopyFacts::canCopy).isEmpty()) {
-      return Optional.of(older(move.sourceName()));
-    }
     for (var name : move.volumes().keySet()) {
       var home = homes.get(name);
       if (home == null || !home.nodeId().equals(move.sourceId())) {
@@ -96,9 +93,6 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
   }
 
   private Optional<String> ofTarget(VolumeMove move, SortedMap<String, Home> homes, Node node) {
-    if (!CopyFacts.canCopy(node)) {
-      return Optional.of(older(node.name()));
-    }
     for (var name : move.volumes().keySet()) {
       var there = facts.volumes().volume(name).flatMap(volume -> volume.homeOn(node.id()));
       if (there.isPresent() && !there.get().equals(homes.get(name))) {
@@ -181,11 +175,6 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
         .service(task.serviceId())
         .map(service -> task.withSpec(task.spec().withPlacement(service.taskSpec().placement())))
         .orElse(task);
-  }
-
-  private static String older(String node) {
-    return "%s runs a version of skep that cannot copy volumes; upgrade it with `skep bootstrap apply`"
-        .formatted(node);
   }
 
   /// The move in the phase [MovePhase#INSTALLING], with generations above all known ones.

@@ -20,7 +20,6 @@ import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
-import skep.model.Feature;
 import skep.model.ProjectMount;
 import skep.model.ProjectSecrets;
 import skep.model.ProjectSource;
@@ -106,13 +105,8 @@ public record ProjectValues(VolumeFacts facts) {
   private ProjectSecrets values(String project, BackupRun run, Room room) {
     var state = facts.state();
     var services = Revisions.servicesOf(state, project);
-    int level = state.node(run.source().nodeId()).map(it -> it.description().level()).orElse(0);
-    room.isClosed = level < Feature.PROJECT_VALUES.level();
     var stored =
-        state
-            .object(ProjectVariables.KIND, project)
-            .filter(_ -> level >= Feature.PROJECT_VARIABLES.level())
-            .orElse(ProjectVariables.none(project));
+        state.object(ProjectVariables.KIND, project).orElse(ProjectVariables.none(project));
     var sources = sources(project, services, room);
     var secrets = files(project, Secret.KIND, ContainerSpec::secrets);
     secrets.removeIf(it -> run.plan().repository().secretNames().contains(it.name()));
@@ -201,13 +195,12 @@ public record ProjectValues(VolumeFacts facts) {
   /// were left out.
   private static final class Room {
     final SortedSet<String> unsaved = new TreeSet<>();
-    boolean isClosed;
     private long bytes;
 
     /// @param what describes the value and the remedy to users, in case it does not fit
     boolean takes(String data, String what) {
-      if (isClosed || bytes + data.length() > BYTES_MAX) {
-        unsaved.add(isClosed ? "the values of its files (upgrade the volume's node)" : what);
+      if (bytes + data.length() > BYTES_MAX) {
+        unsaved.add(what);
         return false;
       }
       bytes += data.length();

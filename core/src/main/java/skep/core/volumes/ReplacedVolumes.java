@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.model.Feature;
 import skep.model.NodeVolumes;
 import skep.model.RunState;
 import skep.model.Service;
@@ -48,8 +47,7 @@ public final class ReplacedVolumes {
     var homes = facts.homes(name);
     boolean applies =
         homes.size() == 1
-            && (homes.getFirst().release().isPresent() || isInPlace(facts, homes.getFirst()))
-            && facts.state().managersWithout(Feature.REPLACED_VOLUMES).isEmpty();
+            && (homes.getFirst().release().isPresent() || isInPlace(facts, homes.getFirst()));
     return applies
         ? Optional.of(new ReplacedVolumes(facts, name, homes.getFirst()))
         : Optional.empty();

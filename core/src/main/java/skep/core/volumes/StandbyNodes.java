@@ -66,10 +66,9 @@ public final class StandbyNodes {
   }
 
   private boolean isPossible(Node node) {
-    return CopyFacts.canCopy(node)
-        && group.keySet().stream()
-            .flatMap(name -> facts.volumes().homes(name).stream())
-            .noneMatch(home -> home.nodeId().equals(node.id()));
+    return group.keySet().stream()
+        .flatMap(name -> facts.volumes().homes(name).stream())
+        .noneMatch(home -> home.nodeId().equals(node.id()));
   }
 
   private Grade grade(Node node) {

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.NodeVolumes;
 import skep.model.RetiredCopy;
 import skep.model.Standby;
@@ -41,13 +40,11 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
         }
       }
     }
-    boolean knowsDiverged = before.managersWithout(Feature.DIVERGED_DATA).isEmpty();
-    Optional<Instant> divergedAt = knowsDiverged ? Optional.of(now) : Optional.empty();
     for (var standby : draft.state().all(Standby.KIND).values()) {
       standby
           .copy()
           .filter(copy -> rule.outlivesHome(standby, copy))
-          .ifPresent(copy -> setAside(draft, copy, divergedAt, now));
+          .ifPresent(copy -> setAside(draft, copy, Optional.of(now), now));
     }
   }
 
@@ -142,7 +139,6 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
   private static void setAside(
       Draft draft, StandbyCopy copy, Optional<Instant> divergedAt, Instant now) {
     var at = copy.location();
-    boolean storesTime = draft.state().managersWithout(Feature.COPY_TIMES).isEmpty();
     draft.put(
         new RetiredCopy(
             at.id(),
@@ -153,9 +149,7 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
             copy.volumes(),
             false,
             divergedAt,
-            storesTime
-                ? Optional.of(new VolumeFacts(draft.state()).newer().dataTime(copy))
-                : Optional.empty()));
+            Optional.of(new VolumeFacts(draft.state()).newer().dataTime(copy))));
     for (var standby : draft.state().all(Standby.KIND).values()) {
       var rest =
           standby

@@ -120,9 +120,7 @@ public record TiedGroup(
     if (!ReplicaVolumes.needsSeveralNodes(service)) {
       var constraints = service.spec().taskTemplate().placement().constraints();
       var devices = DeviceNeeds.of(service);
-      int level = service.spec().taskTemplate().feature().level();
       state.nodes().values().stream()
-          .filter(node -> node.description().level() >= level)
           .filter(node -> Constraint.allMet(constraints, node) && devices.allows(node))
           .forEach(node -> allowed.add(node.id()));
     }

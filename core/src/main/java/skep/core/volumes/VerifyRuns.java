@@ -18,7 +18,6 @@ import skep.model.BackupVerification;
 import skep.model.BackupVerification.RestoredMount;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.BackupVerification.VerifyPlan;
-import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.ProjectMount;
 import skep.model.Service;
@@ -41,10 +40,7 @@ public record VerifyRuns(BackupRuns runs) {
       throws BackupObstacle {
     var facts = runs.facts();
     BackupRuns.requireSecrets(facts.state(), plan.repository());
-    var sources = new BackupSources(facts);
-    var source = sources.find(volume, plan, false);
-    // An older node would make a backup instead.
-    sources.require(source.nodeId(), Feature.BACKUP_CHECKS);
+    var source = new BackupSources(facts).find(volume, plan, false);
     var job =
         verify.command().isEmpty() && plan.loadCommand().isEmpty()
             ? new VerifyJob(verify, "", "", List.of(), List.of())

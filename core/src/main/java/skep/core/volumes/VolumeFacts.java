@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeVolumes;
@@ -95,16 +94,6 @@ public final class VolumeFacts {
 
   public NewerCopies newer() {
     return new NewerCopies(this);
-  }
-
-  /// Whether homes may be written to the log: all managers can read them.
-  public boolean canStore() {
-    return state.managersWithout(Feature.VOLUMES).isEmpty();
-  }
-
-  /// Whether the node's version of skep reports and checks volumes.
-  public static boolean canReport(Node node) {
-    return node.description().level() >= Feature.VOLUMES.level();
   }
 
   public Optional<Volume> volume(String name) {
@@ -364,8 +353,7 @@ public final class VolumeFacts {
 
   /// Whether the node's list of volumes is known.
   public boolean hasReported(Node node) {
-    return canReport(node)
-        && state.object(NodeVolumes.KIND, node.id()).filter(list -> !list.isOutdated()).isPresent();
+    return state.object(NodeVolumes.KIND, node.id()).filter(list -> !list.isOutdated()).isPresent();
   }
 
   /// Nodes whose list of volumes has to be waited for: connected ones, whose list is on its way,
@@ -373,7 +361,7 @@ public final class VolumeFacts {
   public List<Node> awaitedNodes() {
     return state.nodes().values().stream()
         .filter(node -> !hasReported(node))
-        .filter(node -> isReady(node) ? canReport(node) : (isOutdated(node) && !hasRejoined(node)))
+        .filter(node -> isReady(node) || (isOutdated(node) && !hasRejoined(node)))
         .toList();
   }
 

@@ -8,21 +8,18 @@ import java.util.TreeMap;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
 import skep.model.VolumeRound;
-import skep.spec.DataMounts;
 
 /// When the nodes' lists of volumes are written to the log.
 public final class VolumeReports {
   private VolumeReports() {}
 
-  /// Whether a node's list has to be written. A swarm without any volume writes none, so that its
-  /// log stays readable for earlier versions.
+  /// Whether a node's list has to be written.
   public static boolean isNews(
       ClusterState state,
       String nodeId,
@@ -36,10 +33,8 @@ public final class VolumeReports {
                 stored.isOutdated()
                     || !stored.copies().equals(stillBehind(state, nodeId, copies))
                     || !stored.rounds().equals(rounds(state, nodeId, rounds))
-                    || !stored.engineId().equals(storable(state, engineId)))
-            .orElseGet(() ->
-                (!copies.isEmpty() || !rounds(state, nodeId, rounds).isEmpty() || areNeeded(state))
-                    && new VolumeFacts(state).canStore());
+                    || !stored.engineId().equals(engineId.map(Limits::shortened)))
+            .orElse(true);
   }
 
   /// Ends the decision to set a node's copy aside if the node's first report after the log went
@@ -71,25 +66,19 @@ public final class VolumeReports {
       Optional<String> engineId,
       Optional<List<VolumeRound>> rounds,
       Instant now) {
-    var id = storable(state, engineId);
+    var id = engineId.map(Limits::shortened);
     var deleted = DeletedVolumes.noted(new VolumeFacts(state), nodeId, copies.keySet(), id, now);
     var own = stillBehind(state, nodeId, copies);
     return new NodeVolumes(
         nodeId, Version.NONE, now, own, false, id, deleted, rounds(state, nodeId, rounds));
   }
 
-  static boolean storesRounds(ClusterState state) {
-    return state.managersWithout(Feature.VOLUME_ROUNDS).isEmpty();
-  }
-
   /// The known rounds stay until the node has read its copy store.
   private static List<VolumeRound> rounds(
       ClusterState state, String nodeId, Optional<List<VolumeRound>> reported) {
-    return storesRounds(state)
-        ? reported.orElse(new VolumeFacts(state).newer().roundsOn(nodeId)).stream()
-            .limit(Limits.ENTRIES_MAX)
-            .toList()
-        : List.of();
+    return reported.orElse(new VolumeFacts(state).newer().roundsOn(nodeId)).stream()
+        .limit(Limits.ENTRIES_MAX)
+        .toList();
   }
 
   /// Returns the reported volumes, and keeps the flag of those that are still behind a copy. A
@@ -107,24 +96,11 @@ public final class VolumeReports {
     return stored;
   }
 
-  private static Optional<String> storable(ClusterState state, Optional<String> engineId) {
-    return state.managersWithout(Feature.DELETED_VOLUMES).isEmpty()
-        ? engineId.map(Limits::shortened)
-        : Optional.empty();
-  }
-
   /// What is stored of a list. A long one would not fit into an entry of the log, and is reduced to
   /// the volumes that the swarm uses.
   public static SortedMap<String, VolumeCopy> bounded(
       ClusterState state, SortedMap<String, VolumeCopy> copies) {
     var stored = new TreeMap<>(copies);
-    if (!state.managersWithout(Feature.HOST_VOLUMES).isEmpty()) {
-      stored.replaceAll(
-          (_, copy) -> new VolumeCopy(copy.storage(), copy.marker(), false, List.of(), false));
-    } else if (!storesRounds(state)) {
-      stored.replaceAll(
-          (_, it) -> new VolumeCopy(it.storage(), it.marker(), it.reachesHost(), List.of(), false));
-    }
     if (stored.size() > Limits.ENTRIES_MAX) {
       var facts = new VolumeFacts(state);
       stored
@@ -134,20 +110,11 @@ public final class VolumeReports {
     return stored;
   }
 
-  private static boolean areNeeded(ClusterState state) {
-    return state.level() >= Feature.VOLUMES.level()
-        || state.services().values().stream()
-            .anyMatch(service -> DataMounts.hasVolumes(service.spec().taskTemplate()));
-  }
-
   /// After the log went back, any home may have moved since. Marks all lists as outdated and all
   /// homes as in doubt, and withdraws the tasks that were about to start on them.
   public static void distrust(Draft draft, Instant now) {
     var state = draft.state();
     var facts = new VolumeFacts(state);
-    if (!facts.canStore() || !areNeeded(state)) {
-      return;
-    }
     CopyJobs.withdraw(draft, now);
     for (var nodeId : state.nodes().keySet()) {
       var copies =

@@ -130,14 +130,10 @@ public final class VolumeTexts {
   }
 
   static TaskReason silent(String volume, List<Node> nodes) {
-    var described =
-        nodes.stream()
-            .map(node -> node.name() + (VolumeFacts.isReady(node) ? " (older skep)" : " (down)"))
-            .sorted()
-            .toList();
+    var described = nodes.stream().map(node -> node.name() + " (down)").sorted().toList();
     return blocked(
         volume,
-        "volume %1$s may be on %2$s; wait until that node is back and upgraded, or choose: `skep volume home %1$s NODE`"
+        "volume %1$s may be on %2$s; wait until that node is back, or choose: `skep volume home %1$s NODE`"
             .formatted(volume, String.join(", ", described)));
   }
 

@@ -7,13 +7,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.SlotNodes;
 import skep.model.Volume;
-import skep.model.Volume.HomeState;
 import skep.spec.DataMounts;
 
 /// What users should know about a service's data, although nothing is refused.
@@ -42,7 +40,6 @@ public final class VolumeWarnings {
                     "volume %s was deleted on %s, so %s starts with an empty one"
                         .formatted(user.volume(), home.nodeName(), spec.name())));
         ReplacedVolumes.warning(facts, user.volume(), spec).ifPresent(warnings::add);
-        olderNodes(facts, user).ifPresent(warnings::add);
       }
     }
     boolean asksStartFirst =
@@ -94,27 +91,6 @@ public final class VolumeWarnings {
         : Optional.of(
             "service %s does not share volume %s with %s: they are kept on different nodes, so each has its own data"
                 .formatted(user.service().name(), user.volume(), String.join(", ", others)));
-  }
-
-  private static Optional<String> olderNodes(VolumeFacts facts, VolumeUser user) {
-    if (!facts.canStore()) {
-      return Optional.of(
-          "volume %s gets no home until skep is upgraded on %s: until then its task may start on another node, without its data"
-              .formatted(
-                  user.volume(),
-                  VolumeTexts.names(facts.state().managersWithout(Feature.VOLUMES))));
-    }
-    var older =
-        facts.state().nodes().values().stream()
-            .filter(node -> !VolumeFacts.canReport(node) && user.allows(node))
-            .toList();
-    boolean isKnown =
-        facts.homes(user.volume()).stream().anyMatch(home -> home.state() != HomeState.NEW);
-    return older.isEmpty() || isKnown
-        ? Optional.empty()
-        : Optional.of(
-            "the older skep on %1$s cannot report whether volume %2$s is there; if it is: `skep volume home %2$s NODE`"
-                .formatted(VolumeTexts.names(older), user.volume()));
   }
 
   /// The slots of a service that have left the data of their bind mounts on another node.

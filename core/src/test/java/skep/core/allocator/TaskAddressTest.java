@@ -126,7 +126,7 @@ class TaskAddressTest {
     finish();
     assertThat(entry().virtualIps()).containsExactly(ADDRESS);
 
-    world.put(MemberAddresses.reserved(world.state(), world.state().service("db").orElseThrow()));
+    world.put(MemberAddresses.reserved(world.state().service("db").orElseThrow()));
     finish();
     assertThat(entry().virtualIps()).containsExactly(ADDRESS);
 

@@ -43,7 +43,6 @@ import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PortConfig;
@@ -625,22 +624,14 @@ final class CanariesTest {
     assertThat(world.state().all(Trial.KIND)).isEmpty();
   }
 
-  /// At level 45 the trial has the form that 0.6.0 stores. Without a URL, readiness decides.
-  @ParameterizedTest
-  @ValueSource(ints = {45, 46})
-  void old_tasks_stay_for_the_judge_which_stores_only_what_all_managers_know(int level) {
-    var node = World.node("n1");
-    world.put(
-        node.withSpec(node.spec().withRole(Node.NodeRole.MANAGER))
-            .withDescription(node.description().withLevel(level)));
-    world.lowerLevel(level);
+  /// Without a URL, readiness decides.
+  @Test
+  void old_tasks_stay_for_the_judge() {
     up("", web(1));
     urlTimeout = Duration.ofMinutes(2);
     var changes = up("", label(web(2), RolloutLabels.CHECK_URL, "false"));
     assertThat(images("web")).contains("web:1");
-    assertThat(Trials.all(world.state()))
-        .singleElement()
-        .matches(it -> it.feature().level() == level);
+    assertThat(Trials.all(world.state())).hasSize(1);
 
     var watch = new ReleaseWatch(Map.of(), world.now());
     for (int i = 0; i < 80; i++) {
@@ -648,7 +639,6 @@ final class CanariesTest {
       for (var release : OpenRelease.all(world.state())) {
         var step = watch.step(world.state(), release, List.of(), Map.of(), Map.of(), world.now());
         assertThat(step.probes()).isEmpty();
-        assertThat(step.changes()).allMatch(it -> it.feature().level() <= level);
         step.changes().forEach(draft::put);
       }
       world.commit(draft);
@@ -695,10 +685,6 @@ final class CanariesTest {
         .hasMessageContaining("from 1 to 50");
     assertThat(up("5m", web(1), plain("db", 1)).isSettled()).isTrue();
 
-    var node = World.node("n2");
-    world.put(node.withDescription(node.description().withLevel(Feature.CANARIES.level() - 1)));
-    assertThatThrownBy(() -> up("5m", web(2)))
-        .hasMessage("a canary needs a newer version of skep on n2");
     assertThat(images("web")).containsExactly("web:1", "web:1");
   }
 

@@ -20,8 +20,6 @@ import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.DatabasePorts;
-import skep.model.Feature;
-import skep.model.Node.NodeRole;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceMode;
@@ -63,7 +61,7 @@ class OpenedDatabasesTest {
 
     assertThat(IngressRouter.table(world.state(), 1).routes()).hasSize(1);
     assertThat(opened()).hasSize(isOpened ? 1 : 0);
-    assertThat(db().feature().equals(Feature.DATABASE_PORTS)).isEqualTo(!isOpened);
+    assertThat(db().openedDatabasePorts().isPresent()).isEqualTo(!isOpened);
   }
 
   @Test
@@ -110,19 +108,6 @@ class OpenedDatabasesTest {
     change(_ -> spec(LOOPBACK));
 
     assertThat(rolledBack().leavesClosed(POSTGRES)).isTrue();
-  }
-
-  @Test
-  void nothing_is_stored_while_a_manager_is_older() {
-    var node = world.state().node("n1").orElseThrow();
-    world.put(
-        node.withSpec(node.spec().withRole(NodeRole.MANAGER))
-            .withDescription(node.description().withLevel(48)));
-
-    create(POSTGRES);
-
-    assertThat(db().openedDatabasePorts()).isEmpty();
-    assertThat(opened()).containsExactly(15432);
   }
 
   /// The service as the orchestrator leaves it after a failed update.

@@ -587,18 +587,6 @@ final class HandoverTest {
     assertThat(status().state()).isEqualTo(UpdateStatus.ROLLED_BACK);
   }
 
-  @Test
-  void a_node_of_an_earlier_version_is_not_asked_for_a_probe() {
-    start(1, "", "", PORT);
-    var node = World.node("n1");
-    world.put(node.withDescription(node.description().withLevel(18)));
-    world.image("web", "v2");
-    finish();
-
-    assertThat(live()).isEqualTo("t2 v2 RUNNING");
-    assertThat(task("t1").probe()).isEmpty();
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -15,11 +15,8 @@ import skep.core.overlay.table.OverlayRouter;
 import skep.core.store.TaskHostnames;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
-import skep.model.Node.ManagerStatus;
-import skep.model.Node.NodeRole;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
@@ -160,23 +157,6 @@ class HostnamesTest {
     world.service(marked(MQ)).run().remove(Service.KIND, "mq");
 
     assertThat(world.run().state().all(SlotHostnames.KIND)).isEmpty();
-  }
-
-  @Test
-  void names_are_adopted_once_every_manager_can_store_them() {
-    var node = world.state().node("n1").orElseThrow();
-    var manager =
-        node.withSpec(node.spec().withRole(NodeRole.MANAGER))
-            .withManagerStatus(Optional.of(ManagerStatus.of("n1:2377", "n1", "n1:7900")));
-    world.put(manager.withDescription(node.description().withLevel(18)));
-    world.service(marked(MQ));
-    var first = names();
-    assertThat(world.state().all(SlotHostnames.KIND)).isEmpty();
-
-    world.put(manager.withDescription(node.description().withLevel(Feature.LEVEL)));
-
-    assertThat(names()).isEqualTo(first);
-    assertKeptThroughEverything(first);
   }
 
   @ParameterizedTest

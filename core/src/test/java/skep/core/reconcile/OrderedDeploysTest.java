@@ -34,7 +34,6 @@ import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold;
 import skep.model.JobSchedule;
-import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
 import skep.model.Service;
@@ -646,19 +645,6 @@ final class OrderedDeploysTest {
 
     assertThat(world.tasks()).isEqualTo(before);
     assertThat(service("web").hold()).isEmpty();
-  }
-
-  @Test
-  void nothing_is_held_while_a_manager_would_drop_the_hold() {
-    var node = World.node("old");
-    world.put(
-        node.withSpec(node.spec().withRole(NodeRole.MANAGER))
-            .withDescription(node.description().withLevel(18)));
-    up(web(1), migrate(1));
-    later();
-
-    assertThat(service("web").hold()).isEmpty();
-    assertThat(images("web")).as("the first start is still ordered").isEmpty();
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.core.SampleRecords;
 import skep.core.volumes.UsedTrees;
@@ -109,25 +108,6 @@ final class ProjectMountsTest {
   private void assertSeedIsOnlyKept(String when) {
     assertThat(UsedTrees.of(world.state())).as(when).containsExactly(tree(1), tree(2));
     assertThat(UsedTrees.required(world.state())).as(when).containsExactly(tree(1));
-  }
-
-  @Test
-  void a_guarded_directory_gets_no_node_that_would_create_it() {
-    var labels = new TreeMap<>(new ProjectMount("/srv", "", Optional.empty()).labels().fields());
-    labels.put(ProjectMount.REQUIRED_LABEL, Value.of("/srv"));
-    var none = Value.nothing();
-    var options = Value.noFields().with("Labels", new Value.Fields(labels));
-    var mount = new Mount("volume", "host--srv", "/data", false, options, none, none, none);
-    for (var node : List.copyOf(world.state().nodes().values())) {
-      world.put(node.withDescription(node.description().withLevel(44)));
-      world.put(SampleRecords.nodeVolumes(node.id(), world.now(), new TreeMap<>()));
-    }
-
-    world.service(mounting(World.spec("web", ServiceMode.replicated(1)), mount)).run();
-
-    assertThat(tasks().getFirst().nodeId()).isEmpty();
-    assertThat(tasks().getFirst().status().err())
-        .contains("`create_host_path: false` needs a newer");
   }
 
   @Test

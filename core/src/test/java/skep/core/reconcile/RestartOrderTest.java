@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +13,6 @@ import skep.core.dispatch.NodeTasks;
 import skep.core.orchestrator.OrdersCodec;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
-import skep.model.Node.ManagerStatus;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -106,16 +104,6 @@ final class RestartOrderTest {
     start("", "", "any", "'Global':{}");
     world.availability("n1", Availability.DRAIN);
     world.settle();
-
-    assertThat(ordered()).isEmpty();
-  }
-
-  @Test
-  void no_task_has_it_while_a_manager_is_older() {
-    start("", "", "any", "'Global':{}");
-    var node = World.node("m1");
-    var manager = Optional.of(ManagerStatus.of("m1", "m1", "m1"));
-    world.put(node.withManagerStatus(manager).withDescription(node.description().withLevel(45)));
 
     assertThat(ordered()).isEmpty();
   }

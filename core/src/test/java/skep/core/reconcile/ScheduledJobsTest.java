@@ -41,7 +41,6 @@ class ScheduledJobsTest {
     assertThat(world.tasks()).isEmpty();
     assertThat(world.wakeAt()).containsEntry("job", Instant.parse("2026-01-01T03:00:00Z"));
     assertThat(health()).isEqualTo(ServiceState.SCHEDULED);
-    assertThat(job().feature()).isEqualTo(Feature.SCHEDULES);
 
     hours(3);
     assertThat(health()).isEqualTo(ServiceState.RUNNING);
@@ -239,7 +238,6 @@ class ScheduledJobsTest {
   @Test
   void a_run_that_exceeds_its_time_limit_is_stopped_and_has_failed() {
     limited("2h");
-    assertThat(job().feature()).isEqualTo(Feature.TIME_LIMITS);
     hours(3);
     assertThat(world.wakeAt()).containsEntry("job", Instant.parse("2026-01-01T05:00:00Z"));
     hours(1);

@@ -232,18 +232,6 @@ final class StopOrderTest {
   }
 
   @Test
-  void tasks_on_a_node_of_an_earlier_release_do_not_wait() {
-    deploy("worker>db");
-    var node = world.state().node("n1").orElseThrow();
-    var earlier = node.description().withLevel(43);
-    world.put(node.withDescription(earlier));
-
-    act("rm worker, rm db");
-
-    assertThat(stoppingNames()).isEqualTo("db worker");
-  }
-
-  @Test
   void a_preview_has_the_stops_that_wait() {
     deploy("web>api api>db");
     var before = world.state();

@@ -19,7 +19,6 @@ import skep.core.store.Draft;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
-import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -108,17 +107,6 @@ class UnhealthyTasksTest {
     world.service(spec("web", 1, ComposeLabels.IN_PLACE, "/", ComposeLabels.UNHEALTHY, "replace"));
     world.run();
     assertThat(order("web")).isEqualTo("REPORT");
-  }
-
-  @Test
-  void there_is_no_order_while_a_manager_is_older() {
-    world.service(spec("web", 1)).run();
-    var node = World.node("old");
-    world.put(
-        node.withSpec(node.spec().withRole(NodeRole.MANAGER))
-            .withDescription(node.description().withLevel(43)));
-    world.lowerLevel(43);
-    assertThat(order("web")).isEqualTo("none");
   }
 
   @Test

@@ -88,21 +88,6 @@ public final class World {
     return state;
   }
 
-  /// Objects written at once. As if managers of an earlier release had written the state so far.
-  public void lowerLevel(int level) {
-    state =
-        new ClusterState(
-            state.revision(),
-            level,
-            state.objects(),
-            state.ids(),
-            state.taskIndex(),
-            state.referrers(),
-            state.outcomes(),
-            state.outcomeOrder(),
-            state.size());
-  }
-
   public int largestBatch() {
     return largestBatch;
   }

@@ -78,11 +78,10 @@ class StateCopyTest {
   }
 
   @Test
-  void volumes_and_needed_versions_stay_what_they_are() {
+  void volumes_stay_what_they_are() {
     var copy = swarm.copy().state();
     for (var task : world.state().tasks().values()) {
       var copied = copy.task(task.id()).orElseThrow();
-      assertThat(copied.feature()).isEqualTo(task.feature());
       assertThat(new VolumeFacts(copy).mounts(copied).stream().map(user -> user.use()))
           .hasSize(3)
           .isEqualTo(

@@ -21,10 +21,8 @@ import skep.core.SampleGroup;
 import skep.core.access.Caller;
 import skep.core.orchestrator.Capacity;
 import skep.core.requests.ControlException.Kind;
-import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.core.store.StoreAction;
 import skep.core.store.StoredObjects;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterObject.Version;
@@ -44,13 +42,11 @@ import skep.model.Node.NodeStatus;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.DataPath;
 import skep.model.PortConfig;
-import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceMode.GlobalMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
-import skep.model.StackOrigin;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
 import skep.model.User;
@@ -90,25 +86,6 @@ class ControlHandlerTest {
   }
 
   @Test
-  void a_feature_is_refused_until_every_manager_knows_it_and_names_those_that_do_not() {
-    var feature = new Feature("a made-up setting", 1);
-    var worker = StoredObjects.node("w1", NodeRole.WORKER);
-    var old = StoredObjects.node("m2", NodeRole.MANAGER);
-    var upgraded = StoredObjects.node("m1", NodeRole.MANAGER);
-    List.of(worker, old, upgraded.withDescription(NodeDescription.ofLevel(Feature.LEVEL)))
-        .forEach(draft::put);
-
-    var refusal =
-        catchThrowableOfType(ControlException.class, () -> handler.allManagersKnow(feature));
-    assertThat(refusal.kind()).isEqualTo(Kind.PRECONDITION);
-    assertThat(refusal)
-        .hasMessageEndingWith("a made-up setting needs a newer version of skep on host-m2");
-
-    draft.put(old.withDescription(NodeDescription.ofLevel(Feature.LEVEL)));
-    handler.allManagersKnow(feature);
-  }
-
-  @Test
   void a_deployed_stack_warns_of_labels_that_are_not_served() {
     var own = new Draft(ClusterState.EMPTY);
     own.put(StoredObjects.cluster());
@@ -119,14 +96,15 @@ class ControlHandlerTest {
         .contains("service web: router r is not served");
   }
 
-  @Test
-  void a_node_with_an_older_version_than_the_swarm_needs_becomes_no_manager() {
-    var inUse = new Batch(0, List.of(new StoreAction.Put(StoredObjects.cluster())), List.of(), 1);
-    var used = new Draft(StoredObjects.applied(ClusterState.EMPTY, inUse));
+  @ParameterizedTest
+  @CsvSource({"0, 48, 0.9.0, 0.10.0", "49, 0, 0.1.0, 0.10.0", "50, 49, 0.10.0, 0.11.0"})
+  void a_node_with_an_older_version_than_the_swarm_needs_becomes_no_manager(
+      int levelInUse, int level, String own, String needed) {
+    var used = new Draft(ClusterState.of(1, levelInUse, List.of(StoredObjects.cluster())));
     var handler = new ControlHandler(used, NOW, () -> "fresh", GROUP);
-    var old = StoredObjects.node("n1", NodeRole.WORKER);
-    handler.handle(new ControlRequest.AddNode(old));
-    var manager = StoredObjects.node("m2", NodeRole.MANAGER);
+    var old = NodeDescription.ofLevel(level);
+    used.put(StoredObjects.node("n1", NodeRole.WORKER).withDescription(old));
+    var manager = StoredObjects.node("m2", NodeRole.MANAGER).withDescription(old);
 
     for (var request :
         List.of(
@@ -135,52 +113,11 @@ class ControlHandlerTest {
       var refusal = catchThrowableOfType(ControlException.class, () -> handler.handle(request));
       assertThat(refusal.kind()).isEqualTo(Kind.PRECONDITION);
       assertThat(refusal)
-          .hasMessageContaining("its version of skep is older than this swarm needs");
+          .hasMessageContaining("it runs skep %s, and this swarm needs %s or later", own, needed);
+      assertThat(refusal.hint()).contains("skep bootstrap apply");
     }
-    handler.handle(new ControlRequest.AddNode(manager.withDescription(NodeDescription.ofLevel(1))));
-  }
-
-  @Test
-  void the_id_of_a_joining_host_is_stored_only_when_all_managers_know_it() {
-    for (int level : List.of(Feature.HOST_IDS.level() - 1, Feature.HOST_IDS.level())) {
-      var own = new Draft(ClusterState.EMPTY);
-      own.put(StoredObjects.cluster());
-      own.put(
-          StoredObjects.node("m1", NodeRole.MANAGER)
-              .withDescription(NodeDescription.ofLevel(level)));
-      var joining = StoredObjects.node("n1", NodeRole.WORKER).withHostId(Optional.of("host"));
-
-      new ControlHandler(own, NOW, () -> "fresh", GROUP)
-          .handle(new ControlRequest.AddNode(joining));
-
-      assertThat(own.state().node("n1").orElseThrow().hostId().isPresent())
-          .isEqualTo(level == Feature.HOST_IDS.level());
-    }
-  }
-
-  @Test
-  void the_subject_of_a_commit_is_stored_only_when_all_managers_know_it() {
-    var source = new RevisionSource("1a2b", false, "Ann", false, Optional.of("Fix the cart"));
-    var origin =
-        new StackOrigin(
-            "shop",
-            Version.NONE,
-            NOW,
-            new StackOrigin.OriginLocation("h/shop", "", "", ""),
-            new StackOrigin.FileSelection(List.of(), List.of(), List.of()),
-            Optional.of(source),
-            Optional.empty(),
-            Optional.empty());
-    int known = Feature.COMMIT_SUBJECTS.level();
-    for (int level : List.of(known - 1, known)) {
-      var own = new Draft(ClusterState.EMPTY);
-      own.put(
-          StoredObjects.node("m1", NodeRole.MANAGER)
-              .withDescription(NodeDescription.ofLevel(level)));
-
-      assertThat(StackOrigins.source(own.state(), origin))
-          .contains(level == known ? source : source.withSubject(Optional.empty()));
-    }
+    var upgraded = NodeDescription.ofLevel(Math.max(levelInUse, Feature.OLDEST_LEVEL));
+    handler.handle(new ControlRequest.AddNode(manager.withDescription(upgraded)));
   }
 
   record Refused(String what, ControlRequest request, Kind kind, String text) {
@@ -463,7 +400,7 @@ class ControlHandlerTest {
   @Test
   void more_tasks_than_the_managers_can_hold_are_refused_with_the_number_that_fits() {
     swarm();
-    describe("m1", Feature.LEVEL, 256);
+    describe("m1", 256);
     var text = refusal(StoredObjects.spec("new", 1_000_000_000));
 
     assertThat(text)
@@ -480,42 +417,17 @@ class ControlHandlerTest {
         .hasMessageContaining("100 replicas do not fit");
   }
 
-  private void describe(String nodeId, int level, long heapMebibytes) {
+  private void describe(String nodeId, long heapMebibytes) {
     var node = draft.state().node(nodeId).orElseThrow();
     var description =
-        node.description().withLevel(level).withHeapBytes(Optional.of(heapMebibytes << 20));
+        node.description().withLevel(Feature.LEVEL).withHeapBytes(Optional.of(heapMebibytes << 20));
     draft.put(node.withDescription(description));
-  }
-
-  @Test
-  void users_and_an_older_manager_exclude_each_other() {
-    swarm();
-    var ann =
-        new User("ann", Version.NONE, Instant.EPOCH, UserRole.VIEW, List.of(), UserGrants.NONE);
-    describe("m1", Feature.USERS.level() - 1, 2048);
-    describe("n1", Feature.USERS.level() - 1, 2048);
-    var manager = draft.state().node("n1").orElseThrow().spec().withRole(NodeRole.MANAGER);
-    var joining = draft.state().node("n1").orElseThrow().withId("n9").withSpec(manager);
-
-    assertThat(
-            catchThrowableOfType(
-                ControlException.class, () -> handler.handle(new ControlRequest.PutUser(ann))))
-        .hasMessageContaining("a user needs a newer version of skep on");
-
-    describe("m1", Feature.LEVEL, 2048);
-    handler.handle(new ControlRequest.PutUser(ann));
-    for (var request :
-        List.of(
-            new ControlRequest.UpdateNode("n1", 1, manager), new ControlRequest.AddNode(joining))) {
-      assertThat(catchThrowableOfType(ControlException.class, () -> handler.handle(request)))
-          .hasMessageContaining("older than this swarm needs");
-    }
   }
 
   @Test
   void an_outdated_change_of_a_user_brings_back_neither_rights_nor_the_user() {
     swarm();
-    describe("m1", Feature.LEVEL, 2048);
+    describe("m1", 2048);
     var read =
         new User("ann", new Version(7), Instant.EPOCH, UserRole.ADMIN, List.of(), UserGrants.NONE);
     var outdated = new ControlRequest.PutUser(read);
@@ -529,8 +441,8 @@ class ControlHandlerTest {
   @Test
   void the_manager_with_the_smallest_heap_limits_the_swarm() {
     swarm();
-    describe("m1", Feature.LEVEL, 2048);
-    describe("n1", Feature.LEVEL, 512);
+    describe("m1", 2048);
+    describe("n1", 512);
     draft.put(StoredObjects.service("s2", "large").withSpec(StoredObjects.spec("large", 30_000)));
     var worker = draft.state().node("n1").orElseThrow();
     var promotion =
@@ -540,7 +452,7 @@ class ControlHandlerTest {
         .hasMessageContaining("n1 cannot be a manager: the swarm needs 119 % of its capacity")
         .hasMessageContaining("SKEP_HEAP (now 512m)");
 
-    describe("n1", Feature.LEVEL, 640);
+    describe("n1", 640);
     handler.handle(promotion);
     assertThat(refusal(StoredObjects.spec("more", 5_000)))
         .contains("SKEP_HEAP (now 640m) in /etc/default/skep on host-n1");
@@ -549,9 +461,9 @@ class ControlHandlerTest {
   @Test
   void a_swarm_above_its_capacity_can_still_shrink() {
     swarm();
-    describe("m1", Feature.LEVEL, 2048);
+    describe("m1", 2048);
     handler.handle(new ControlRequest.CreateService(StoredObjects.spec("large", 30_000)));
-    describe("m1", Feature.LEVEL, 256);
+    describe("m1", 256);
 
     handler.handle(
         new ControlRequest.UpdateService("large", 1, StoredObjects.spec("large", 29_000)));
@@ -560,7 +472,7 @@ class ControlHandlerTest {
   }
 
   @Test
-  void the_list_of_hosts_needs_upgraded_managers_safe_values_and_the_last_version() {
+  void the_list_of_hosts_needs_safe_values_and_the_last_version() {
     swarm();
     Function<String, Kind> refusal =
         json ->
@@ -571,30 +483,10 @@ class ControlHandlerTest {
                             new ControlRequest.PutHosts(ModelJson.read(HostList.class, json))))
                 .kind();
     var valid = "{\"Hosts\":[{\"Name\":\"m1\",\"SSH\":{\"Address\":\"h1\"}}]}";
-    describe("m1", Feature.STORED_HOSTS.level() - 1, 256);
-    assertThat(refusal.apply(valid)).isEqualTo(Kind.PRECONDITION);
-
-    describe("m1", Feature.LEVEL, 256);
     assertThat(refusal.apply(valid.replace("h1", "-v"))).isEqualTo(Kind.INVALID);
     handler.handle(new ControlRequest.PutHosts(ModelJson.read(HostList.class, valid)));
     assertThat(draft.state().all(HostList.KIND)).hasSize(1);
     assertThat(refusal.apply(valid)).isEqualTo(Kind.OUT_OF_SEQUENCE);
-  }
-
-  /// Earlier versions have a copy of the spec for each task.
-  @Test
-  void many_tasks_with_a_long_spec_need_upgraded_managers() {
-    swarm();
-    var env = "\"Env\":[%s\"\"]".formatted("\"%s\",".formatted("x".repeat(30_000)).repeat(4));
-    var many = container(env).withName("new").withMode(ServiceMode.replicated(1000));
-    describe("m1", Feature.LARGE_SWARMS.level() - 1, 256);
-
-    assertThat(refusal(many))
-        .contains("a swarm of this size needs a newer version of skep on host-m1");
-
-    describe("m1", Feature.LEVEL, 256);
-    handler.handle(new ControlRequest.CreateService(many));
-    assertThat(Capacity.needsLargeSwarms(draft.state())).isTrue();
   }
 
   @Test

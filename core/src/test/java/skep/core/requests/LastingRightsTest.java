@@ -32,7 +32,6 @@ import skep.core.volumes.VolumeReports;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ClusterObject.Version;
-import skep.model.Node;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Service;
@@ -190,22 +189,6 @@ class LastingRightsTest extends DeployerFixture {
 
     assertThat(authServer("a.shop.test")).isEqualTo("shop_web");
     assertThat(authServer("pr.shop.test")).isEqualTo("shop-pr-1_web");
-  }
-
-  @Test
-  void a_new_auth_server_waits_for_older_managers_and_a_known_one_does_not() {
-    var known = GUARDED.formatted("http://shop_web:1");
-    ask(ADMIN, deploy(spec("shop_web", known)));
-    var old = World.node("m1");
-    world.put(
-        old.withSpec(old.spec().withRole(Node.NodeRole.MANAGER))
-            .withDescription(old.description().withLevel(43)));
-    world.lowerLevel(43);
-
-    ask(DEPLOYER, deploy(spec("shop_web", known, "C.Image='app:2'")));
-    assertThat(service("shop_web").feature().level()).isLessThan(44);
-    assertThatThrownBy(() -> ask(DEPLOYER, deploy(spec("shop_web", known.replace(":1", ":2")))))
-        .hasMessageContaining("needs a newer version of skep on m1");
   }
 
   @ParameterizedTest

@@ -25,10 +25,7 @@ import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.Maintenance.MaintenanceSpec;
-import skep.model.Node.NodeState;
-import skep.model.Node.NodeStatus;
 import skep.model.RoutePage;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
@@ -128,19 +125,6 @@ class MaintenanceRequestsTest {
 
     assertThatThrownBy(() -> ask(new StartMaintenance("wiki", true, spec)))
         .hasMessage("project wiki has no routes");
-  }
-
-  @Test
-  void an_old_node_prevents_it_unless_it_is_down() {
-    var node = World.node("n2");
-    var old = node.withDescription(node.description().withLevel(Feature.MAINTENANCE.level() - 1));
-    world.put(old);
-    assertThatThrownBy(() -> on("shop"))
-        .hasMessage("maintenance needs a newer version of skep on n2");
-
-    world.put(old.withStatus(new NodeStatus(NodeState.DOWN, "", "10.0.0.2")));
-    on("shop.test");
-    assertThat(maintained()).isEqualTo("shop.test=shop.test");
   }
 
   private void becomeDeployer() {

@@ -202,25 +202,6 @@ class NetworkUnderlayTest {
     assertThat(stored().avoidsRoutes()).isFalse();
   }
 
-  @Test
-  void no_mtu_is_stored_while_a_manager_would_ignore_it() {
-    var old = manager(World.node("n2"), "10.0.0.1");
-    world.put(old.withDescription(old.description().withLevel(1)));
-
-    assertThat(create("").feature().level()).isEqualTo(1);
-  }
-
-  @Test
-  void a_node_of_an_earlier_version_gets_no_task_of_a_network_that_it_cannot_build() {
-    var old = node(1280, HostRouting.UNKNOWN);
-    world.put(old.withDescription(old.description().withLevel(1)));
-    create("");
-
-    world.service(World.in("app", "web", 2)).settle();
-
-    assertThat(world.state().tasksOfNode("n1")).hasSize(2);
-  }
-
   @ParameterizedTest
   @CsvSource({
     "10.0.0.0/16,10.236.0.0/24",

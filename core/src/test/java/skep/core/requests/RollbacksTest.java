@@ -32,9 +32,6 @@ import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
-import skep.model.Feature;
-import skep.model.Node.NodeRole;
-import skep.model.NodeDescription;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -350,19 +347,5 @@ class RollbacksTest {
 
     assertThat(state.all(ServiceRevision.KIND)).isEmpty();
     assertThat(state.all(FileVersion.KIND)).isEmpty();
-  }
-
-  @Test
-  void nothing_is_stored_while_a_manager_is_too_old() {
-    var draft = new Draft(state);
-    draft.put(
-        StoredObjects.node("m1", NodeRole.MANAGER)
-            .withDescription(NodeDescription.ofLevel(Feature.REVISIONS.level() - 1)));
-    state = StoredObjects.applied(state, draft.batch());
-
-    deploy("one", "web=app:1");
-    deploy("two", "web=app:2");
-
-    assertThat(state.all(ServiceRevision.KIND)).isEmpty();
   }
 }

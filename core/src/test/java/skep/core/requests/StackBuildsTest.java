@@ -22,7 +22,6 @@ import skep.core.requests.ControlRequest.PushImage;
 import skep.core.requests.ControlRequest.UntagImage;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
-import skep.model.Node.NodeRole;
 import skep.model.PushedImage;
 import skep.model.PushedImage.StackBuild;
 import skep.model.User;
@@ -208,23 +207,6 @@ class StackBuildsTest extends DeployerFixture {
 
     askAndFollow(ADMIN, up("staging_web", SHARED, reference(SHARED, '1')));
     assertThat(new ImageNames(world.state(), "").ofSwarm(SHARED)).isEmpty();
-  }
-
-  @Test
-  void a_build_has_a_guarded_name_of_the_whole_swarm_while_a_manager_is_older() {
-    var node = world.state().node("n1").orElseThrow();
-    world.put(
-        node.withSpec(node.spec().withRole(NodeRole.MANAGER))
-            .withDescription(node.description().withLevel(48)));
-    var image = build("blog", SHARED, '1').image().withArguments(new TreeMap<>(Map.of("A", "1")));
-
-    ask(ADMIN, new PushImage(image, true, false));
-    askAndFollow(ADMIN, up("blog_web", image.reference(), image.reference()));
-
-    var stored = new ImageNames(world.state(), "").ofSwarm(SHARED).orElseThrow();
-    assertThat(stored.feature().level()).isLessThan(49);
-    refused(
-        DEPLOYER, new PushImage(build("shop", SHARED, '2').image(), true, false), "blog_web runs");
   }
 
   @Test

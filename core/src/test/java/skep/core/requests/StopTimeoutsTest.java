@@ -8,13 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest.WithStopTimeout;
-import skep.model.Feature;
-import skep.model.Node.NodeRole;
-import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.DependencyCondition;
 import skep.model.Task;
@@ -117,18 +111,5 @@ final class StopTimeoutsTest extends DeployerFixture {
     world.pass(Duration.ofSeconds(1));
     world.settle();
     assertThat(timed()).contains("shop_db stops");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"n1", "manager"})
-  void nothing_is_stored_for_an_older_node_or_beside_an_older_manager(String name) {
-    var node = World.node(name);
-    var role = name.equals("manager") ? NodeRole.MANAGER : NodeRole.WORKER;
-    var older = node.description().withLevel(Feature.STOP_TIMEOUTS.level() - 1);
-    world.put(node.withDescription(older).withSpec(node.spec().withRole(role)));
-
-    askTimed(new ControlRequest.Remove(Service.KIND, "shop_db"));
-
-    assertThat(timed()).isEmpty();
   }
 }

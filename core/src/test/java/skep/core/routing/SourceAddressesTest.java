@@ -22,7 +22,6 @@ import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.model.ClientAddress;
 import skep.model.ComposeLabels;
-import skep.model.Node.NodeRole;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
 import skep.model.Service;
@@ -145,18 +144,6 @@ class SourceAddressesTest {
     change(spec -> spec.withEndpointSpec(ports(SMTP)));
     assertThat(seen()).containsExactly(NODE);
     assertThat(masked()).containsExactly("25/tcp");
-  }
-
-  @Test
-  void nothing_is_stored_that_a_manager_would_drop() {
-    var node = World.node("old");
-    world.put(
-        node.withSpec(node.spec().withRole(NodeRole.MANAGER))
-            .withDescription(node.description().withLevel(18)));
-
-    request(new ControlRequest.CreateService(MAIL));
-
-    assertThat(mail().addressesSince()).isEmpty();
   }
 
   private static PortConfig withOptions(IngressOptions options) {

@@ -21,7 +21,8 @@ import skep.model.Task;
 import skep.model.TaskSpec;
 
 class SharedSpecsTest {
-  private static final int LEVEL = Feature.LARGE_SWARMS.level();
+  /// The first level at which tasks share their specs.
+  private static final int LEVEL = 5;
 
   private static TaskSpec spec(int number) {
     var plain = StoredObjects.spec("web", 1).taskTemplate();
@@ -87,7 +88,25 @@ class SharedSpecsTest {
     assertThat(restored).isEqualTo(state);
     assertThat(instances(state)).isEqualTo(2);
     assertThat(instances(restored)).isEqualTo(2);
-    assertThat(copies(snapshot)).as("earlier versions need every copy").isEqualTo(isLarge ? 2 : 21);
+    assertThat(copies(snapshot)).as("a lower level has every copy").isEqualTo(isLarge ? 2 : 21);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, LEVEL - 1, LEVEL, Feature.OLDEST_LEVEL})
+  void a_state_of_any_level_is_encoded_again_and_takes_a_new_batch(int level) {
+    var old = updated(level);
+    var snapshot = StoreCodec.snapshot(old);
+    assertThat(StoreCodec.levelOf(snapshot.getFirst())).isEqualTo(level);
+    assertThat(StoreCodec.restore(snapshot)).isEqualTo(old);
+
+    var draft = new Draft(old);
+    draft.put(task(99, 1));
+    var next = replayed(old, draft.batch());
+
+    assertThat(StoreCodec.levelOf(StoreCodec.encode(draft.batch(), old)))
+        .isEqualTo(Feature.OLDEST_LEVEL);
+    assertThat(next.tasks()).isEqualTo(draft.state().tasks());
+    assertThat(StoreCodec.restore(StoreCodec.snapshot(next))).isEqualTo(next);
   }
 
   @Test

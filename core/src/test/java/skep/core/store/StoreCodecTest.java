@@ -73,7 +73,7 @@ class StoreCodecTest {
 
   @Test
   void another_format_is_refused() {
-    var encoded = StoreCodec.encode(new Batch(0, List.of(), List.of()));
+    var encoded = StoreCodec.encode(new Batch(0, List.of(), List.of(), 0));
     encoded[0] = 3;
 
     assertThatThrownBy(() -> StoreCodec.decode(encoded)).hasMessage("unknown batch format 3");
@@ -93,7 +93,8 @@ class StoreCodecTest {
     assertThat(StoreCodec.levelOf(snapshot.getFirst())).isEqualTo(Feature.LEVEL);
     assertThat(StoreCodec.decode(encoded)).isEqualTo(batch);
     assertThat(StoreCodec.restore(snapshot)).isEqualTo(state);
-    assertThat(StoreCodec.levelOf(StoreCodec.encode(new Batch(0, List.of(), List.of())))).isZero();
+    assertThat(StoreCodec.levelOf(StoreCodec.encode(new Batch(0, List.of(), List.of(), 0))))
+        .isZero();
     assertThat(StoreCodec.levelOf(StoreCodec.snapshot(ClusterState.EMPTY).getFirst())).isZero();
   }
 
@@ -117,7 +118,7 @@ class StoreCodecTest {
                     + "{\"Kind\":\"TASK\",\"Why\":\"because\",\"ID\":\"t1\"}}],\"Outcomes\":[]}"));
 
     assertThat(batch)
-        .isEqualTo(new Batch(4, List.of(new StoreAction.Remove(Task.KIND, "t1")), List.of()));
+        .isEqualTo(new Batch(4, List.of(new StoreAction.Remove(Task.KIND, "t1")), List.of(), 0));
   }
 
   @Test

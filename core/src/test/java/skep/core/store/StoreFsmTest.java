@@ -20,9 +20,11 @@ import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
+import skep.model.NodeDescription;
 import skep.model.RootKey;
 import skep.model.Service;
 import skep.model.Task;
@@ -32,12 +34,27 @@ class StoreFsmTest {
 
   @Test
   void the_feature_level_in_use_only_rises() {
-    var used = applied(ClusterState.EMPTY, new Batch(0, List.of(), List.of(), 1));
+    var used = applied(ClusterState.EMPTY, new Batch(0, List.of(), List.of(), Feature.LEVEL));
     var after = applied(used, new Batch(1, List.of(), List.of()));
 
-    assertThat(used.level()).isEqualTo(1);
-    assertThat(after.level()).isEqualTo(1);
-    assertThat(new Draft(after).batch().level()).isEqualTo(1);
+    assertThat(after.level()).isEqualTo(Feature.LEVEL);
+    assertThat(new Draft(after).batch().level()).isEqualTo(Feature.LEVEL);
+  }
+
+  @Test
+  void every_new_batch_stops_a_manager_that_is_older_than_the_previous_release() {
+    assertThat(new Draft(ClusterState.EMPTY).batch().level()).isEqualTo(Feature.OLDEST_LEVEL);
+    assertThat(new Batch(0, List.of(), List.of()).level()).isEqualTo(Feature.OLDEST_LEVEL);
+  }
+
+  @Test
+  void an_old_description_of_a_manager_blocks_no_feature_of_the_previous_release() {
+    var manager =
+        StoredObjects.node("m1", NodeRole.MANAGER).withDescription(NodeDescription.ofLevel(0));
+    var state = ClusterState.of(1, 0, List.of(manager));
+
+    assertThat(state.managersWithout(new Feature("released", Feature.OLDEST_LEVEL))).isEmpty();
+    assertThat(state.managersWithout(new Feature("new", Feature.LEVEL))).containsExactly(manager);
   }
 
   @Test

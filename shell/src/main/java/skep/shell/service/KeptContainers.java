@@ -102,8 +102,7 @@ public record KeptContainers(CommandContext context) {
 
   /// Whether the service's containers outlive a stop.
   public boolean appliesTo(Service service) {
-    return ContainerOrders.appliesTo(service)
-        && ContainerOrders.appliesTo(service, live(service), context.get(NodesApi.list()));
+    return ContainerOrders.appliesTo(service);
   }
 
   /// Whether its containers are kept, it has live tasks, and all of them pass the test.
@@ -226,7 +225,6 @@ public record KeptContainers(CommandContext context) {
     var nodes = id.isEmpty() ? List.<Node>of() : context.get(NodesApi.list());
     return nodes.stream()
         .filter(node -> id.get().equals(node.id()) && node.status().state() != NodeState.DOWN)
-        .filter(node -> ContainerOrders.areKnown(List.of(node.id()), nodes))
         .findFirst();
   }
 

@@ -35,7 +35,6 @@ import skep.model.BackupPlan.BackupMethod;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Feature;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
@@ -169,7 +168,6 @@ public final class BackupEndpoints {
     try {
       var sources = new BackupSources(new VolumeFacts(state));
       sources.able(node.id(), node.name());
-      sources.require(node.id(), given.load().isPresent() ? Feature.BACKUP_METHODS : Feature.NONE);
       var model = given.load().map(load -> new RestoreModels(state).of(load, node.id()));
       access = ModelJson.write(RepositorySecrets.access(state, repository, model));
     } catch (BackupObstacle e) {

@@ -57,7 +57,7 @@ record CopyView(CopyFacts facts, UnaryOperator<String> nodeState) {
     }
     boolean isOld =
         !facts.state().managersWithout(Feature.VOLUME_COPIES).isEmpty()
-            || facts.state().node(home.nodeId()).filter(CopyFacts::canCopy).isEmpty();
+            || facts.state().node(home.nodeId()).isEmpty();
     return new StandbyLabels(facts)
         .policy(new TreeMap<>(Collections.singletonMap(volume.name(), home)))
         .map(policy ->

@@ -114,11 +114,7 @@ public final class DataWarnings {
     var state = manager.state();
     var container = service.spec().taskTemplate().containerSpec();
     for (var task : state.tasksOfService(service.id()).values()) {
-      var node =
-          task.nodeId()
-              .flatMap(state::node)
-              .filter(VolumeFacts::isReady)
-              .filter(VolumeFacts::canReport);
+      var node = task.nodeId().flatMap(state::node).filter(VolumeFacts::isReady);
       var own = task.spec().containerSpec();
       if (node.isPresent()
           && task.isLive()

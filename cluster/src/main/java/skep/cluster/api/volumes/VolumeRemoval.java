@@ -147,12 +147,6 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
                   "try again when it is back; if it is gone for good, first `skep node rm --force %s`"
                       .formatted(node.name())));
     }
-    if (!VolumeFacts.canReport(node)) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "the older skep on %s cannot delete volume %s".formatted(node.name(), call.id()),
-          "upgrade that node first");
-    }
   }
 
   /// @return whether all copies are gone

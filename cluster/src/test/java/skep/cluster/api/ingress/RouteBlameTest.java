@@ -30,9 +30,7 @@ import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressFacts.RecentRequests;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.ClusterObject;
-import skep.model.Feature;
 import skep.model.ModelJson;
-import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.RouteSpec.Match;
 import skep.model.ServiceMode;
@@ -240,19 +238,14 @@ final class RouteBlameTest {
         .isNotEqualTo(RouteInfo.FAILING);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0, 1", "1, 0"})
-  void only_managers_that_all_know_it_store_a_bad_release(int levelsBehind, int stored) {
-    var node = world.state().node("n1").orElseThrow();
-    var manager = StoredObjects.node("m1", NodeRole.MANAGER);
-    int level = Feature.BAD_RELEASES.level() - levelsBehind;
-    world.put(manager.withDescription(node.description().withLevel(level)));
+  @Test
+  void a_rollback_stores_the_bad_release() {
 
     rollBack(world.state().revision());
 
     assertThat(world.state().all(ServiceRevision.KIND).values())
         .filteredOn(ServiceRevision::isBad)
-        .hasSize(stored);
+        .hasSize(1);
   }
 
   @ParameterizedTest
