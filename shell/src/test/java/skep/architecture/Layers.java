@@ -16,7 +16,7 @@ final class Layers {
           core.access core.allocator.. core.canary core.certificates.. core.cron core.deployments
           core.devices core.firewall.. core.history core.images core.notices.. core.orchestrator..
           core.overlay.plan.. core.overlay.table.. core.reconcile.. core.rehearse.. core.revisions
-          core.dispatch core.members core.routing core.scheduler.. core.urls core.volumes..
+          core.dispatch core.members core.routing core.scheduler.. core.upgrade core.urls core.volumes..
           """);
   static final Packages EVENT_LOOP = skep("cluster.loop");
   static final Packages LOOPS_AND_PORTS =

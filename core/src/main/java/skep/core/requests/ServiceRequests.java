@@ -20,8 +20,8 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.requests.FileRules.VersionChoice;
 import skep.core.revisions.BadReleases;
 import skep.core.revisions.Revisions;
-import skep.core.routing.SourceAddresses;
 import skep.core.store.Draft;
+import skep.core.upgrade.ClientAddressUpgrade;
 import skep.core.volumes.FirstHomeDelay;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
@@ -80,7 +80,7 @@ final class ServiceRequests {
     RouteRules.check(draft.state(), service);
     CapacityCheck.requireTasks(draft.state(), service);
     checkData(service);
-    draft.put(OpenedDatabases.created(SourceAddresses.created(service)));
+    draft.put(OpenedDatabases.created(ClientAddressUpgrade.created(service)));
     new ImageRules(draft, now).deployed(given);
     announceVolumes(id);
     return id;
@@ -169,7 +169,8 @@ final class ServiceRequests {
             .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
-    draft.put(OpenedDatabases.changed(service, SourceAddresses.changed(before, service, next)));
+    draft.put(
+        OpenedDatabases.changed(service, ClientAddressUpgrade.changed(before, service, next)));
     new TrialRequests(draft, now).changed(before, service, next, isRollback);
     new ImageRules(draft, now).deployed(given);
   }

@@ -14,6 +14,7 @@ import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.Draft;
 import skep.core.store.TaskReason;
+import skep.core.upgrade.EarlierReservations;
 import skep.core.volumes.FirstHomeDelay;
 import skep.core.volumes.HomeSearch;
 import skep.core.volumes.HomeSearch.Undecided;
@@ -249,7 +250,7 @@ final class DataPlacement {
     var filters = new ArrayList<NodeFilter>();
     TieRules.of(facts, table, task).filter().ifPresent(filters::add);
     filters.addAll(NodeFilter.of(draft.state(), task));
-    var own = NodeFilter.reservations(inputs.state(), task);
+    var own = EarlierReservations.withoutSoftLimit(inputs.state(), task);
     long cpus = own.nanoCpus();
     long memory = own.memoryBytes();
     for (var peer : peers) {

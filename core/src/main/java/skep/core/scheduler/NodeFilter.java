@@ -10,13 +10,13 @@ import skep.core.orchestrator.NodeReboots;
 import skep.core.store.ClusterState;
 import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
+import skep.core.upgrade.EarlierReservations;
 import skep.core.volumes.VolumeFacts;
 import skep.model.Constraint;
 import skep.model.GenericResource;
 import skep.model.Network;
 import skep.model.NodeDescription.Platform;
 import skep.model.PortConfig;
-import skep.model.SoftMemoryLimit;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.Volume.Storage;
@@ -35,7 +35,7 @@ sealed interface NodeFilter {
   static List<NodeFilter> of(ClusterState state, Task task) {
     var filters = new ArrayList<NodeFilter>();
     filters.add(new Open(NodeReboots.closedTo(state, task)));
-    var reserved = reservations(state, task);
+    var reserved = EarlierReservations.withoutSoftLimit(state, task);
     if (!reserved.equals(ResourceLimits.NONE)) {
       filters.add(new Reservations(reserved));
     }
@@ -78,18 +78,6 @@ sealed interface NodeFilter {
         .ifPresent(it -> filters.add(new Apart(it.takenNodes(task.name()), it.name())));
     filters.add(new SessionRoom(TaskSize.bytes(task.spec())));
     return filters;
-  }
-
-  /// Without the memory that an earlier version of `up` reserved for `mem_reservation`.
-  static ResourceLimits reservations(ClusterState state, Task task) {
-    var all = task.spec().resources().reservations();
-    return all.memoryBytes() > 0
-            && state
-                .service(task.serviceId())
-                .filter(service -> SoftMemoryLimit.of(service.labels()) == all.memoryBytes())
-                .isPresent()
-        ? new ResourceLimits(all.nanoCpus(), 0, all.pids(), all.generic())
-        : all;
   }
 
   private static void addVolumes(VolumeFacts facts, Task task, List<NodeFilter> filters) {

@@ -11,6 +11,7 @@ import skep.core.members.ServiceCluster;
 import skep.core.scheduler.ProjectTally.Measure;
 import skep.core.scheduler.ProjectTally.Share;
 import skep.core.store.ClusterState;
+import skep.core.upgrade.EarlierReservations;
 import skep.core.volumes.HomeSearch;
 import skep.core.volumes.TiedGroup;
 import skep.core.volumes.VolumeFacts;
@@ -137,7 +138,7 @@ final class ProjectNodes {
     if (task.spec().resources().reservations().equals(ResourceLimits.NONE)) {
       return nodes;
     }
-    var own = NodeFilter.reservations(state, task);
+    var own = EarlierReservations.withoutSoftLimit(state, task);
     return best(
         nodes,
         load ->
@@ -157,7 +158,7 @@ final class ProjectNodes {
   private boolean hasRoomWith(NodeLoad load, List<Task> others) {
     var reserved =
         Stream.concat(Stream.of(task), others.stream())
-            .map(each -> NodeFilter.reservations(state, each))
+            .map(each -> EarlierReservations.withoutSoftLimit(state, each))
             .toList();
     return reserved.stream().mapToLong(ResourceLimits::nanoCpus).sum() <= load.freeNanoCpus()
         && reserved.stream().mapToLong(ResourceLimits::memoryBytes).sum() <= load.freeMemoryBytes();

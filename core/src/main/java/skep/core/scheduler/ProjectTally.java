@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.core.store.ClusterState;
+import skep.core.upgrade.EarlierReservations;
 import skep.core.volumes.HomeSearch;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject;
@@ -129,7 +130,7 @@ final class ProjectTally {
     lastNode(state, service).ifPresent(id -> own.add(new Share(Measure.LAST_NODE, id, 1)));
     for (var task : state.tasksOfService(service.id()).values()) {
       if (task.isLive() && task.nodeId().isEmpty()) {
-        var reserved = NodeFilter.reservations(state, task);
+        var reserved = EarlierReservations.withoutSoftLimit(state, task);
         home.or(() -> onlyNode(state, task))
             .ifPresent(id -> {
               own.add(new Share(Measure.BOUND_CPUS, id, reserved.nanoCpus()));
