@@ -1,4 +1,4 @@
-package skep.core.allocator;
+package skep.core.upgrade;
 
 import java.util.Optional;
 import skep.core.orchestrator.Plan;

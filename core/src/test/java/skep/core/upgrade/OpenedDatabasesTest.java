@@ -1,4 +1,4 @@
-package skep.core.firewall;
+package skep.core.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.SampleGroup;
+import skep.core.firewall.FirewallState;
 import skep.core.reconcile.World;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;

@@ -1,4 +1,4 @@
-package skep.core.firewall;
+package skep.core.upgrade;
 
 import java.util.List;
 import java.util.Optional;
