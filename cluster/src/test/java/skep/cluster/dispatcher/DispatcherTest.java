@@ -275,8 +275,10 @@ class DispatcherTest {
       settle();
 
       var sent = assignments(link).stream().flatMap(each -> each.tasks().stream()).toList();
+      var withOrders = new TreeMap<>(labels);
+      withOrders.putAll(Map.of("skep.health-order", "REPORT", "skep.restart-order", ""));
       assertThat(sent.stream().map(Task::serviceLabels).distinct())
-          .isEqualTo(label.equals("team") ? List.of() : List.of(labels));
+          .isEqualTo(label.equals("team") ? List.of() : List.of(withOrders));
     }
   }
 
@@ -313,9 +315,9 @@ class DispatcherTest {
           .forEach(task -> given.put(task.serviceName(), task.serviceLabels().toString()));
     }
     assertThat(given)
-        .containsEntry("reader", "{skep.socket-access=full}")
-        .containsEntry("labelled", "{skep.socket-access=read}")
-        .containsEntry("web", "{}");
+        .containsEntry("reader", "{skep.restart-order=, skep.socket-access=full}")
+        .containsEntry("labelled", "{skep.restart-order=, skep.socket-access=read}")
+        .containsEntry("web", "{skep.restart-order=}");
   }
 
   @Test

@@ -169,9 +169,9 @@ class ProjectPlacementTest {
     up(spec("a", 1), spec("b", 1), spec("db", 1, "data"));
     assertThat(liveIds()).isEqualTo(before);
     swarm.redeploy("a");
-    assertThat(places("a", "b", "db")).isEqualTo("n1 | n2 | n3");
+    assertThat(places("a", "b", "db")).isEqualTo("n2 | n3 | n1");
     up(updated(spec("a", 1)), spec("b", 1), spec("db", 1, "data"));
-    assertThat(places("a", "b", "db")).isEqualTo("n3 | n2 | n3");
+    assertThat(places("a", "b", "db")).isEqualTo("n1 | n3 | n1");
   }
 
   @Test

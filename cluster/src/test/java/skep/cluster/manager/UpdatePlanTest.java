@@ -89,7 +89,7 @@ final class UpdatePlanTest {
   @Test
   void after_two_failed_updates_a_rollback_leads_to_the_version_that_runs() {
     var running = data.service("web").spec();
-    data.world.broken(List.of("n1"));
+    data.world.broken(data.world.state().nodes().keySet());
     data.deploy(changed(web), db);
 
     data.deploy(web.withTaskTemplate(web.taskTemplate().withImage("newer")), db);
@@ -100,7 +100,7 @@ final class UpdatePlanTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void the_next_deployment_tries_a_failed_update_again(boolean hasNewLabel) {
-    data.world.broken(List.of("n1"));
+    data.world.broken(data.world.state().nodes().keySet());
     data.deploy(changed(web), db);
     data.world.broken(List.of());
     assertThat(images()).hasSize(2).doesNotContain("new");

@@ -35,6 +35,7 @@ import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.ClusterBuilder;
 import skep.model.Epoch;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -97,7 +98,7 @@ final class SimCluster {
         names(Math.min(hostCount, MANAGERS)),
         firstCluster(world.now()),
         RootKey.first(world.now(), "cert", "key", ""),
-        NodeDescription.UNKNOWN);
+        NodeDescription.ofLevel(Feature.LEVEL));
     hosts.values().forEach(Host::startAgent);
   }
 
@@ -134,7 +135,7 @@ final class SimCluster {
     initialise(
         firstCluster(world.now()),
         RootKey.first(world.now(), "cert", "key", ""),
-        NodeDescription.UNKNOWN);
+        NodeDescription.ofLevel(Feature.LEVEL));
   }
 
   /// One manager and workers, whose names are IP addresses, as the proxy's code needs them.
@@ -151,7 +152,7 @@ final class SimCluster {
             addresses.subList(0, managerCount),
             firstCluster(world.now()),
             RootKey.first(world.now(), "cert", "key", ""),
-            NodeDescription.UNKNOWN);
+            NodeDescription.ofLevel(Feature.LEVEL));
     cluster.hosts.values().forEach(Host::startAgent);
     return cluster;
   }

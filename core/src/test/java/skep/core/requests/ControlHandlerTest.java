@@ -114,7 +114,7 @@ class ControlHandlerTest {
       assertThat(refusal.kind()).isEqualTo(Kind.PRECONDITION);
       assertThat(refusal)
           .hasMessageContaining("it runs skep %s, and this swarm needs %s or later", own, needed);
-      assertThat(refusal.hint()).contains("skep bootstrap apply");
+      assertThat(refusal.hint()).contains("upgrade it with `skep bootstrap apply`");
     }
     var upgraded = NodeDescription.ofLevel(Math.max(levelInUse, Feature.OLDEST_LEVEL));
     handler.handle(new ControlRequest.AddNode(manager.withDescription(upgraded)));

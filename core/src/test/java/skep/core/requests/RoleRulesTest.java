@@ -12,11 +12,13 @@ import skep.core.SampleGroup;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.NodeDescription;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
@@ -98,7 +100,9 @@ class RoleRulesTest {
 
   @Test
   void a_worker_that_was_promoted_is_given_one_raft_id_however_often_it_asks() {
-    draft.put(StoredObjects.node("w", NodeRole.MANAGER));
+    draft.put(
+        StoredObjects.node("w", NodeRole.MANAGER)
+            .withDescription(NodeDescription.ofLevel(Feature.LEVEL)));
 
     assertThat(rules().appoint("w", manager("first"), StoredObjects.T)).isEqualTo("first");
     assertThat(rules().appoint("w", manager("second"), StoredObjects.T)).isEqualTo("first");
