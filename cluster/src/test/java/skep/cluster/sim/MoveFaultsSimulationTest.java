@@ -95,6 +95,7 @@ class MoveFaultsSimulationTest {
 
   @BeforeEach
   void prepare() {
+    cluster.group().loseNoResponses();
     cluster.hosts().values().forEach(host -> host.isCopierSteady = true);
     cluster.onContainerStart((name, _) -> write(host(name)));
     keepWriting();
