@@ -18,6 +18,9 @@ public final class StatusTexts {
   /// Docker's message for a node that said goodbye.
   public static final String NODE_LEFT = "node left the swarm";
 
+  /// How the message of a node begins whose version of skep is too old for the leader.
+  public static final String REFUSED_VERSION = "refused because it runs skep ";
+
   /// How Docker's message begins for a rollback that follows a failed update.
   public static final String ROLLED_BACK = "update rolled back";
 
@@ -86,6 +89,10 @@ public final class StatusTexts {
 
   public static boolean hasNodeLeft(String nodeMessage) {
     return nodeMessage.equals(NODE_LEFT);
+  }
+
+  public static boolean isVersionRefused(String nodeMessage) {
+    return nodeMessage.startsWith(REFUSED_VERSION);
   }
 
   static boolean isEngineStopped(String nodeMessage) {
