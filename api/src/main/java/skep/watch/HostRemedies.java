@@ -8,6 +8,7 @@ import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.RebootTurn;
+import skep.model.StatusTexts;
 import skep.model.VolumeInfo;
 import skep.view.Advice;
 import skep.view.NodeData;
@@ -25,7 +26,8 @@ import skep.view.TaskHealth;
 /// Chooses the remedies for a node that cannot run tasks.
 ///
 /// - A host that is expected back gets no remedy that loses data. That applies if the host is
-///   rebooting, if only its Engine or its link has failed, or if it does not count as down yet.
+///   rebooting, if only its Engine or its link has failed, if its skep is too old, or if it does
+///   not count as down yet.
 /// - For a dead host, the remedies that lose nothing come first, and then the rescue of its data.
 ///   Giving up the node is last, because that abandons whatever was not rescued.
 record HostRemedies(
@@ -37,7 +39,12 @@ record HostRemedies(
   Advice advice(List<ServiceHealth> waiting, List<Problem> caused, String linkFix) {
     var engineFix = NodeHealth.engineFix(node);
     var lost = data.volumes().stream().filter(it -> ProblemList.hasHomeOn(it, node)).toList();
-    if (node.isCutOff()) {
+    if (StatusTexts.isVersionRefused(node.status().message())) {
+      var action = "the host itself answers, so upgrade its skep over SSH";
+      return Advice.of(
+          Remedy.of(
+              StepKind.REPAIR_HOST.of(node.id()), action, Problem.repairOfHosts(), Consent.ASKS));
+    } else if (node.isCutOff()) {
       return Advice.of(Remedy.byHand("its link to the leader is broken, so repair that", linkFix));
     } else if (engineFix.isPresent()) {
       return Advice.of(

@@ -226,6 +226,7 @@ final class ProjectCheckTest {
           ('ID':'db1'.*'State':)'running' => $1'failed' | shop_db fails, and shop_web depends on it | service logs shop_db
           DEAD                                          | standby copy of shop_db on docker-node03, which is 52s old | volume promote shop_db
           DEAD & 'State':'down' => $0,'Message':'its Docker Engine was stopped' | The host itself answers | on docker-node01: sudo systemctl start docker
+          DEAD & 'State':'down' => $0,'Message':'refused because it runs skep 0.9.0' | refused because it runs skep 0.9.0 | bootstrap apply
           DEAD & ('ID':'n1','Spec':.*)'active' => $1'pause','Labels':{'skep.rebooting':'active since=2026-01-01T14:00:00Z'} | Only if it never returns | node wait docker-node01
           DEAD & 'node.id==n1' => 'node.id!=n9' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' & 'Description':\\{'Hostname':'docker-node03' => $0,'SkepEngineOutage':'silent' | from the last backup | volume restore --node docker-node02 shop_db
           'Description':\\{'Hostname':'docker-node01' => $0,'SkepEngineOutage':'silent' | repair its Docker Engine | on docker-node01: check the load and `journalctl -u docker`; if it hangs, `sudo systemctl restart docker`

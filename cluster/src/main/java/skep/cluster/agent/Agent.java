@@ -215,7 +215,8 @@ public final class Agent {
     return lastManager;
   }
 
-  /// Returns the leader's refusal of this host, if there has been no session since that refusal.
+  /// Returns why the leader refused this host, or this host the leader, if there has been no
+  /// session since that refusal.
   public Optional<AgentMessage.HostRefused> refusal() {
     return refusal;
   }

@@ -21,6 +21,7 @@ import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.cluster.session.SessionLink.SessionHandler;
 import skep.core.dispatch.EpochRule;
+import skep.core.dispatch.VersionRule;
 import skep.core.overlay.table.OverlayChange;
 import skep.model.CopyJob;
 import skep.model.Epoch;
@@ -34,6 +35,10 @@ public final class AgentSession {
   private static final System.Logger LOG = System.getLogger(Agent.class.getName());
   private static final Duration FIRST_RETRY = Duration.ofMillis(100);
   private static final Duration MAX_RETRY = Duration.ofSeconds(2);
+
+  /// The delay after a leader that is too old. Such a leader marks this node Ready at each attempt,
+  /// so it must get the time to mark the node Down and to place its tasks elsewhere.
+  private static final Duration OLD_LEADER_RETRY = Duration.ofMinutes(1);
 
   /// Lower bound of {@link #connectTimeout}.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -367,6 +372,14 @@ public final class AgentSession {
     }
 
     private void welcomed(SessionLink from, AgentMessage.Welcome welcome) {
+      var tooOld = VersionRule.leaderRefusal(address, welcome.level());
+      if (tooOld.isPresent()) {
+        owner.refused(new AgentMessage.HostRefused(tooOld.get(), /* isCopy= */ false));
+        hint = Optional.of(address);
+        giveUp(tooOld.get());
+        later(OLD_LEADER_RETRY, AgentSession.this::connect);
+        return;
+      }
       boolean isFirst = !isWelcome;
       isWelcome = true;
       period = welcome.heartbeat();

@@ -23,6 +23,7 @@ import skep.core.canary.SideCounts;
 import skep.core.dispatch.HostRule;
 import skep.core.dispatch.HostRule.Verdict;
 import skep.core.dispatch.NodeTasks;
+import skep.core.dispatch.VersionRule;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.StopOrder;
@@ -71,6 +72,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private static final System.Logger LOG = System.getLogger(Dispatcher.class.getName());
 
   private static final Duration CHECK_EVERY = Duration.ofMillis(250);
+
+  /// Docker's message for a node that is Down because nothing is heard of it.
+  private static final String SILENT = "heartbeat failure";
 
   private final EventLoop loop;
   private final Store store;
@@ -172,7 +176,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
               || epoch.isFirst()
               || description.level() < Feature.KEPT_WRITES.level();
       // A new leader must catch up first, or it might tell a valid node that the node was removed.
-      if (acceptsEpoch && leader.isReady()) {
+      // An agent that is too old is refused in any epoch, so its node cannot become Ready.
+      if ((acceptsEpoch || VersionRule.isTooOld(description.level())) && leader.isReady()) {
         openSession(link, description);
       } else {
         redirect(link);
@@ -434,6 +439,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       refuse(link, node.get(), peer, verdict);
       return;
     }
+    var tooOld = VersionRule.sessionRefusal(description);
+    if (tooOld.isPresent()) {
+      refuseVersion(link, node.get(), description, tooOld.get());
+      return;
+    }
     var session =
         new NodeSession(link, description, liveness.now(), use -> store.state().fileData(use));
     var old = sessions.put(nodeId, session);
@@ -459,6 +469,26 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       leader.hostCopySeen(node.id(), peer.address(), true);
     }
     link.send(new AgentMessage.HostRefused(HostRule.refusal(node, verdict), isCopy));
+    link.close();
+  }
+
+  /// Refuses an agent that is too old, and stores the reason once. The node becomes Down after the
+  /// usual timeout, so an upgrade within that time moves no tasks.
+  private void refuseVersion(SessionLink link, Node node, NodeDescription described, String why) {
+    Optional.ofNullable(sessions.get(node.id()))
+        .map(NodeSession::link)
+        .ifPresent(earlier -> {
+          closed(earlier);
+          earlier.close();
+        });
+    if (!node.status().message().equals(why)) {
+      LOG.log(Level.WARNING, () -> "node " + node.name() + " is " + why);
+      boolean isDown = node.status().state() == NodeState.DOWN;
+      leader.nodeSeen(
+          node.id(), isDown ? NodeState.DOWN : NodeState.DISCONNECTED, why, link.peerAddress());
+      leader.nodeDescribed(node.id(), described);
+    }
+    link.send(new AgentMessage.HostRefused(why, /* isCopy= */ false));
     link.close();
   }
 
@@ -565,6 +595,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
           .goneCopies(store.state(), node, now)
           .forEach(address -> leader.hostCopySeen(node.id(), address, false));
       if (node.status().state() == NodeState.DOWN) {
+        if (isVersionRefused(node) && contacts.isSilent(node)) {
+          leader.nodeSeen(node.id(), NodeState.DOWN, SILENT, "");
+        }
         contacts.record(node);
         continue;
       }
@@ -623,8 +656,13 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     LOG.log(Level.INFO, () -> "node " + node.id() + " (" + node.hostname() + ") is down");
     sessions.remove(node.id());
     tables.closed(node.id());
-    leader.nodeSeen(node.id(), NodeState.DOWN, "heartbeat failure", "");
+    var why = isVersionRefused(node) ? node.status().message() : SILENT;
+    leader.nodeSeen(node.id(), NodeState.DOWN, why, "");
     contacts.record(node);
+  }
+
+  private static boolean isVersionRefused(Node node) {
+    return StatusTexts.isVersionRefused(node.status().message());
   }
 
   private void redirect(SessionLink link) {

@@ -112,6 +112,11 @@ public final class NodeContacts {
     }
   }
 
+  /// Returns whether the agent of `node` has stopped even trying to reach this leader.
+  boolean isSilent(Node node) {
+    return now() - lastHeard(node) >= roundMillis();
+  }
+
   private void observe() {
     var linked =
         store.group().members().stream()

@@ -240,6 +240,10 @@ final class Membership {
       }
       return;
     }
+    if (identity.role() == NodeRole.MANAGER && saved.isManager()) {
+      new OlderManagers(identity, saved)
+          .checkStart(directory.logStorage(keys()), epochs().newest());
+    }
     setCondition(LocalState.ACTIVE, "");
     start(identity, saved);
   }
@@ -283,7 +287,8 @@ final class Membership {
               Kind.NOT_IN_SWARM,
               "Timeout was reached before node joined. The attempt to join the swarm will continue in"
                   + " the background. Use the \"skep info\" command to see the current swarm status"
-                  + " of your node.");
+                  + " of your node.",
+              parts.map(now -> now.agent().trouble()).orElse(""));
         }
       }
       if (manager().isPresent()) {

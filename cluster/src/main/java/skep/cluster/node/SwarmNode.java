@@ -163,6 +163,9 @@ final class SwarmNode implements NodeControl, AutoCloseable {
       member.setCondition(LocalState.PENDING, "");
       try {
         var joined = Joining.join(request, Addresses.ofThisHost(), directory.hostId());
+        if (joined.saved().isManager()) {
+          new OlderManagers(joined.identity(), joined.saved()).checkJoin();
+        }
         // It lasts before it runs: a manager that got a vote must not forget its swarm.
         member.begin(joined.identity(), joined.saved(), joined.epoch(), directory::finish);
         member.awaitActive();

@@ -351,7 +351,7 @@ final class LogRecords {
     return version == VERSION ? CHECK : CHECK + " " + version;
   }
 
-  private static int levelOf(LogFile file) throws IOException {
+  static int levelOf(LogFile file) throws IOException {
     var version = ByteBuffer.allocate(1);
     file.read(version, FILE_MAGIC.length);
     return version.get(0) - VERSION;

@@ -102,6 +102,14 @@ public final class RaftLog implements RaftStore, Closeable {
     return log;
   }
 
+  /// Returns the feature level that the log's header asks for. It neither reads nor checks the
+  /// rest.
+  public static int levelOf(LogStorage storage) throws IOException {
+    try (var file = storage.open()) {
+      return LogRecords.levelOf(file);
+    }
+  }
+
   /// Cuts the log off after its readable part. What followed is lost, and so are this manager's
   /// promises to others: only for the first manager of a new epoch.
   public void repair() throws IOException {

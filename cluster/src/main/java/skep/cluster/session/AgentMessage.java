@@ -444,7 +444,8 @@ public sealed interface AgentMessage {
     }
   }
 
-  /// The response to a {@link Hello} from another host than the node's; the connection closes.
+  /// The response to a {@link Hello} from another host than the node's, or from a version that is
+  /// too old; the connection closes.
   ///
   /// @param reason for the host's operator
   /// @param isCopy whether the node's own host is known to run. The receiver then stops the node's

@@ -103,6 +103,29 @@ class AgentTest extends AgentFixture {
   }
 
   @Test
+  void a_leader_that_is_too_old_is_not_obeyed_and_is_seldom_asked_again() {
+    runTask("t1");
+    managers.level = 48;
+    managers.tasks.clear();
+    managers.tasks.put("t2", Tasks.assigned("t2", "nginx:1"));
+    managers.received.clear();
+
+    restart();
+    world.runFor(Duration.ofSeconds(150));
+
+    assertThat(phase("t1")).contains(Phase.RUNNING);
+    assertThat(phase("t2")).isEmpty();
+    assertThat(agent.refusal().orElseThrow().reason()).contains("m1:1 runs skep 0.9.0");
+    assertThat(managers.received)
+        .hasOnlyElementsOfType(AgentMessage.Hello.class)
+        .hasSizeLessThan(6);
+
+    managers.level = Feature.OLDEST_LEVEL;
+    await(() -> isAt("t2", TaskState.RUNNING));
+    assertThat(agent.refusal()).isEmpty();
+  }
+
+  @Test
   void tasks_that_start_together_share_reports_and_the_last_is_reported_at_once() {
     await(() -> managers.session.isPresent());
     for (int i = 1; i <= 4; i++) {

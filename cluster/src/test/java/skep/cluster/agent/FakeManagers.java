@@ -16,6 +16,7 @@ import skep.cluster.session.SessionLink.SessionConnector;
 import skep.cluster.session.SessionLink.SessionHandler;
 import skep.cluster.sim.SimScheduler;
 import skep.model.Epoch;
+import skep.model.Feature;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
 
@@ -46,7 +47,7 @@ final class FakeManagers implements SessionConnector {
 
   boolean takesReports = true;
   boolean isMute;
-  int level;
+  int level = Feature.LEVEL;
   Optional<Link> session = Optional.empty();
   private long number;
 

@@ -94,7 +94,8 @@ class DispatcherTest {
   }
 
   private Hello hello(String nodeId) {
-    return new Hello(StoredObjects.node(nodeId, NodeRole.WORKER).description());
+    return new Hello(
+        StoredObjects.node(nodeId, NodeRole.WORKER).description().withLevel(Feature.LEVEL));
   }
 
   private FakeLink welcomed(String nodeId) {
@@ -226,7 +227,9 @@ class DispatcherTest {
     assertThat(received.getFirst())
         .isEqualTo(
             new Welcome(Duration.ofSeconds(1), List.of("m1:2377", "m2:2377"), Feature.LEVEL, ""));
-    assertThat(received.get(1))
+    assertThat(received)
+        .filteredOn(Assignments.class::isInstance)
+        .singleElement()
         .isInstanceOfSatisfying(
             Assignments.class,
             all -> {

@@ -18,6 +18,8 @@ import skep.base.Failures;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
+import skep.core.dispatch.VersionRule;
+import skep.model.SkepVersion;
 
 /// Writes responses, blocking, on the request's virtual thread. Closing it ends the streams.
 final class Responder implements AutoCloseable {
@@ -39,6 +41,8 @@ final class Responder implements AutoCloseable {
   void write(ApiResponse from, Response to) throws IOException {
     to.setStatus(from.status());
     from.headers().forEach((name, value) -> to.getHeaders().put(name, value));
+    // This replaces the version in a response that another manager has made.
+    to.getHeaders().put(VersionRule.HEADER, SkepVersion.CURRENT.toString());
     switch (from.body()) {
       case Body.Text(var text, var type) -> {
         if (!text.isEmpty()) {

@@ -66,6 +66,7 @@ public final class UnixApiServer implements AutoCloseable {
     server.setConnectors(new Connector[] {operators, reading, users});
     server.setHandler(
         new Handler.Sequence(
+            new VersionGate(responder),
             new OnlyFrom(reading, handler(api::read)),
             new OnlyFrom(users, new Handler.Sequence(transfers(api), handler(api::handle))),
             new OnlyFrom(

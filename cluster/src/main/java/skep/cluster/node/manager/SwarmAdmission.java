@@ -26,6 +26,7 @@ import skep.cluster.node.address.HostPort;
 import skep.core.dispatch.HostRule;
 import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.dispatch.HostRule.Presence;
+import skep.core.dispatch.VersionRule;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
@@ -110,6 +111,10 @@ public final class SwarmAdmission implements Admission {
 
   @Override
   public CompletableFuture<JoinResponse> join(JoinAsk ask, String client) {
+    var tooOld = VersionRule.joinRefusal(ask.level());
+    if (tooOld.isPresent()) {
+      return CompletableFuture.failedFuture(new ControlException(Kind.INVALID, tooOld.get()));
+    }
     if (!manager.group().isLeader()) {
       return atLeader(leader -> leader.joinFor(client, leaderAddress(), ask));
     }
