@@ -37,10 +37,6 @@ public final class ImagesApi {
         .post(image);
   }
 
-  public static ApiWrite<String> tag(PushedImage image) {
-    return CallPath.of("skep", "images").post(image);
-  }
-
   public static ApiWrite<String> remove(String name, boolean force) {
     return CallPath.of("skep", "images").with("name", name).flag("force", force).delete();
   }

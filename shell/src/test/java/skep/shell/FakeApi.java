@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
@@ -19,6 +20,14 @@ import skep.common.Api.LineFeed;
 
 /// Answers from a script; the last response of a route repeats. Writes down what it was asked.
 public final class FakeApi implements Api {
+  /// Lists that many commands read on the side. They are empty unless a test scripts them.
+  private static final Set<String> EMPTY_LISTS =
+      Set.of(
+          "GET /skep/images",
+          "GET /skep/saved-logs",
+          "GET /skep/maintenance",
+          "GET /skep/stack-origins");
+
   /// `METHOD path?query body`, query decoded.
   public final List<String> calls = new ArrayList<>();
 
@@ -119,9 +128,15 @@ public final class FakeApi implements Api {
     return answer("DELETE", path.toString(), "");
   }
 
-  /// The scripted response's lines, then the end.
+  /// The scripted response's lines, then the end. The progress of services needs no script of its
+  /// own; see [ScriptedProgress].
   @Override
   public LineFeed stream(ApiPath path) {
+    if (path.toString().startsWith("/skep/progress?services=")
+        && !responses.containsKey("GET /skep/progress")) {
+      var ids = URLDecoder.decode(path.toString().split("=", 2)[1], StandardCharsets.UTF_8);
+      return new ScriptedProgress(this, List.of(ids.split(",", -1)));
+    }
     var lines = new ArrayDeque<>(get(path.toString()).lines().toList());
     return new LineFeed() {
       private boolean isEnded;
@@ -165,6 +180,9 @@ public final class FakeApi implements Api {
     int query = decoded.indexOf('?');
     var route = method + " " + (query < 0 ? decoded : decoded.substring(0, query));
     var script = responses.get(route);
+    if (script == null && EMPTY_LISTS.contains(route)) {
+      return "[]";
+    }
     if (script == null) {
       throw new ApiException(404, "no answer scripted for " + route, "", "");
     }

@@ -111,17 +111,15 @@ final class RetryingApiTest implements Api {
     assertThat(outcome(() -> retrying.post(stack(), "")).exit()).isEqualTo(Exit.TIMED_OUT);
   }
 
-  /// Without the route for progress, the wait polls the service.
-  @ParameterizedTest
-  @CsvSource({"/skep/progress", "/services/s1"})
-  void the_wait_for_a_rollout_notes_an_outage_once(String path) {
+  @Test
+  void the_wait_for_a_rollout_notes_an_outage_once() {
     var service =
         """
         {"ID":"s1","Version":{"Index":1},"Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":1}},
          "TaskTemplate":{"ContainerSpec":{"Image":"web"}}}}\
         """;
     var api = new FakeApi().on("GET /services/web", service);
-    api.refuse("GET " + path, 503, "no leader", "NO_LEADER");
+    api.refuse("GET /skep/progress", 503, "no leader", "NO_LEADER");
 
     var run = Run.of(api, "service wait --timeout 20s web").exits(5);
 

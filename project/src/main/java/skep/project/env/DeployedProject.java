@@ -53,7 +53,6 @@ public record DeployedProject(
     }
   }
 
-  /// @throws skep.common.UserError if the swarm is too old
   public static DeployedProject read(PlanContext context, String stack) {
     var variables = context.get(StacksApi.editableVariables(stack));
     var networks = new TreeMap<String, String>();
@@ -80,7 +79,7 @@ public record DeployedProject(
   }
 
   /// Returns the variables that were replaced or removed after the services of a release got their
-  /// values. The list is empty if the managers are too old to report this.
+  /// values.
   ///
   /// @param release the number of a kept release, or empty for the currently deployed services
   public static List<ReplacedVariable> replacedIn(

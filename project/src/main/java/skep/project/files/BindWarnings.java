@@ -14,7 +14,7 @@ import skep.text.Value;
 public final class BindWarnings {
   private BindWarnings() {}
 
-  /// For `stack deploy`. Says nothing if the swarm is too old to be asked.
+  /// For `stack deploy`. Prints nothing if the swarm refuses the question.
   public static void print(ProjectContext context, SortedMap<String, Value> services) {
     var binds =
         ServiceMounts.of(services).stream()
@@ -35,7 +35,7 @@ public final class BindWarnings {
         var hint = census.having().isEmpty() ? "; `skep up` sends a project's files" : "";
         of(bind, census).ifPresent(warning -> context.warn("warning: " + warning + hint));
       }
-    } catch (ApiException olderOrRefused) {
+    } catch (ApiException _) {
       // The deployment itself reports what matters.
     }
   }

@@ -16,7 +16,7 @@ import skep.project.files.FileAccess.Owner;
 /// Decides who gets a project's files. Docker Desktop shows a Mac's files to every container as its
 /// user's own, so projects from there never had to get the owners right. Used for one run.
 ///
-/// The owners and modes go into the tree, so nodes of any version provide them. The user that an
+/// The owners and modes go into the tree, so nodes need not know the rules. The user that an
 /// entrypoint changes to cannot be known, so such images get open modes. A guess would fail without
 /// a message, and ACLs show up as group permissions, which upset the same programs.
 final class ContainerUsers {
@@ -92,7 +92,7 @@ final class ContainerUsers {
       try {
         return reader.user(node, question);
       } catch (IOException | ApiException _) {
-        // Earlier versions cannot tell. Files for an unknown user work for every user.
+        // Try the next node. Files for an unknown user work for every user.
       }
     }
     return "";

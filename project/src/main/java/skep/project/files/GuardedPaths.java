@@ -9,7 +9,6 @@ import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.project.stack.SpecJson.MountJson;
 import skep.tree.Utf8Paths;
@@ -42,22 +41,8 @@ public record GuardedPaths(List<Path> paths) {
   }
 
   /// The volume mount of a host directory, with the path that its node has to check.
-  ///
-  /// @throws UserError if a manager is too old; as the leader it would let any node run the task
-  MountJson guard(MountJson mount, Path source, SwarmFacts facts) {
-    var required = covering(source);
-    if (required.isEmpty()) {
-      return mount;
-    }
-    var old = SwarmFacts.managersWithout(facts.nodes(), Feature.GUARDED_BINDS);
-    if (!old.isEmpty()) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "%s needs a newer version of skep on %s"
-              .formatted(Feature.GUARDED_BINDS.name(), HostPathCensus.names(old)),
-          "upgrade with `skep bootstrap apply`, or remove the key; nothing was changed");
-    }
-    return mount.requiring(required.get());
+  MountJson guard(MountJson mount, Path source) {
+    return covering(source).map(mount::requiring).orElse(mount);
   }
 
   /// @throws UserError if this machine lacks the path that guards `source`

@@ -85,8 +85,7 @@ public final class HostMounts {
         firstHome(root, allowedFor(users)).ifPresent(homes::add);
       }
     }
-    parts.forEach(
-        part -> part.bind().service().put(guarded.guard(mount(part), part.source(), facts)));
+    parts.forEach(part -> part.bind().service().put(guarded.guard(mount(part), part.source())));
     binds.stream()
         .filter(bind -> !candidates.contains(bind) || layout.rootOf(source(bind)).isEmpty())
         .forEach(this::keep);

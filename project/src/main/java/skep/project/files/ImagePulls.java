@@ -143,7 +143,7 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
     try {
       var _ = reader.context().get(ImagesApi.sendLogin(node.id(), image));
     } catch (ApiException _) {
-      // Earlier versions store no logins, and the pull reports any other failure.
+      // If the image needs the login, the pull reports that.
     }
   }
 

@@ -112,7 +112,7 @@ record InPlaceMounts(
       var mount =
           ServiceMounts.volume(name, project, bind.target(), true, "")
               .withLocalDriver(HostMounts.options(path));
-      put(service, source, guarded.guard(mount, source, facts));
+      put(service, source, guarded.guard(mount, source));
     });
   }
 

@@ -18,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.VolumeChanges.VolumeCreation;
-import skep.common.Exit;
 import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.common.TasksApi;
@@ -28,7 +27,6 @@ import skep.compose.ComposeMounts;
 import skep.compose.ComposeMounts.FileUse;
 import skep.compose.StackSpecs;
 import skep.model.ContainerSpec.Mount;
-import skep.model.Feature;
 import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.project.data.DataGuard;
@@ -211,13 +209,6 @@ public final class ProjectFiles {
 
   private SwarmFacts gather(List<Service> deployed) {
     var nodes = context.get(NodesApi.list());
-    var old = SwarmFacts.managersWithout(nodes, Feature.PROJECT_FILES);
-    if (!old.isEmpty()) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "`skep up` needs a newer version of skep on " + HostPathCensus.names(old),
-          "upgrade the managers first, or use `skep stack deploy`; nothing was changed");
-    }
     var binds = binds();
     var paths = new TreeSet<String>();
     var bound =

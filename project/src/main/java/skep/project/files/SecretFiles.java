@@ -8,7 +8,6 @@ import java.util.function.Predicate;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeMounts.FileUse;
-import skep.model.Feature;
 import skep.model.ProjectMount;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileTarget;
@@ -137,7 +136,7 @@ final class SecretFiles {
         new Owner(use.uid().orElse(own.uid()), use.gid().orElse(own.gid())));
   }
 
-  /// An empty secret has nothing to hide, so any version of skep can provide it.
+  /// An empty secret has nothing to hide, so it need not stay in memory.
   private static boolean isInMemory(FileUse use, ReadOnlyCopy copy) {
     return use.isSecret() && (copy.files().size() > 1 || bytes(copy) > 0);
   }
@@ -157,14 +156,6 @@ final class SecretFiles {
                   ByteSize.format(bytes(copy)),
                   ByteSize.format(SECRET_BYTES_MAX)),
           "mount it under volumes: with :ro, which stores it on the disk; nothing was changed");
-    }
-    var old = SwarmFacts.managersWithout(facts.nodes(), Feature.SECRET_TREES);
-    if (!old.isEmpty()) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "the secret %s is a directory or has more than 500KiB, which needs a newer skep on %s"
-              .formatted(local.display(source), HostPathCensus.names(old)),
-          "upgrade the managers, or mount it under volumes: with :ro; nothing was changed");
     }
   }
 

@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import skep.client.MountSources.NodeSources;
 import skep.model.ContainerSpec.Mount;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -40,13 +39,6 @@ record SwarmFacts(
     var aliases = VolumeAliases.of(stack, volumes).sources().keySet();
     return Stream.concat(volumes.stream().map(VolumeInfo::name), aliases.stream())
         .flatMap(name -> ProjectVolume.parse(stack, name).stream())
-        .toList();
-  }
-
-  static List<Node> managersWithout(List<Node> nodes, Feature feature) {
-    return nodes.stream()
-        .filter(node -> node.managerStatus().isPresent())
-        .filter(node -> node.description().level() < feature.level())
         .toList();
   }
 

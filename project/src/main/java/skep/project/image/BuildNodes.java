@@ -5,12 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import skep.common.Exit;
 import skep.common.ImagesApi;
-import skep.common.NewerManagers;
 import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.common.UsersApi;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -66,11 +64,6 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
               ? NodeHealth.FREE_DISK + ", which skep sees within a minute"
               : "wait for it, or name another node";
       return Optional.of(refused(node, ability.reason(), fix + "; " + OTHERWISE));
-    }
-    if (node.description().level() < Feature.NODE_BUILDS.level()) {
-      return Optional.of(
-          NewerManagers.tooOld(
-              "building on %s needs a newer version of skep there".formatted(node.name())));
     }
     var own = BuildPlatforms.ofNodes(List.of(node));
     for (var build : builds) {

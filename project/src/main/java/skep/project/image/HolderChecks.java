@@ -11,7 +11,6 @@ import skep.client.PushedImages.CopyState;
 import skep.client.TransferRequest;
 import skep.common.ProjectContext;
 import skep.common.TasksApi;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.Task;
@@ -19,8 +18,6 @@ import skep.model.Task.TaskState;
 
 /// Before an image is pushed again, has its holders check their copies and remove damaged ones.
 record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) {
-  /// The first level whose nodes know the transfer.
-  private static final Feature CHECKS = Feature.BUILT_TAGS;
 
   /// The Ready nodes that have the image and know of no damage.
   ///
@@ -41,8 +38,7 @@ record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) 
               .filter(task -> task.nodeId().equals(Optional.of(node.id())))
               .map(task -> task.status().state())
               .toList();
-      boolean isAsked =
-          node.description().level() >= CHECKS.level() && !states.contains(TaskState.RUNNING);
+      boolean isAsked = !states.contains(TaskState.RUNNING);
       boolean isForced =
           !isRoutine || states.contains(TaskState.FAILED) || states.contains(TaskState.REJECTED);
       switch (isAsked ? check(node, image, isForced) : CopyState.INTACT) {

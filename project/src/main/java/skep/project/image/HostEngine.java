@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.common.EngineApi;
-import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.core.images.HostPins;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.project.origin.ThisNode;
@@ -35,15 +33,10 @@ public record HostEngine(PlanContext context, Node node) {
     }
   }
 
-  /// Empty over SSH, on a node without an Engine as in the demo, and while this node or a manager
-  /// is too old.
+  /// Empty over SSH, and on a node without an Engine, as in the demo.
   public static Optional<HostEngine> find(PlanContext context) {
     return new ThisNode(context)
         .find()
-        .filter(own ->
-            context.get(NodesApi.list()).stream()
-                .filter(node -> node.isManagerOrToBe() || node.id().equals(own.id()))
-                .allMatch(node -> node.description().level() >= Feature.HOST_IMAGES.level()))
         .map(own -> new HostEngine(context, own))
         .filter(engine -> engine.pushedImages().isPresent());
   }

@@ -61,7 +61,7 @@ public final class ImagePusher {
     LASTING,
     /// The name belongs to the project, and is removed when nothing uses the image any more.
     BUILT,
-    /// The name stays where it is, until a deployment moves it. With older managers, it is `BUILT`.
+    /// The name stays where it is, until a deployment moves it.
     LATER
   }
 
@@ -70,7 +70,6 @@ public final class ImagePusher {
     this.docker = docker;
     this.display = new PushDisplay(context, lines, Optional.empty());
     this.swarm = SwarmImages.read(context);
-    swarm.requireManagersUpgraded();
   }
 
   /// Treats all later pushes as builds of this project, and shows them in the rows of its services.
@@ -212,7 +211,7 @@ public final class ImagePusher {
   /// Stores an image in the swarm, with one request for each name. If a deployment assigns the
   /// names later, one request is enough.
   private void store(List<String> names, List<ImageVariant> variants, Naming naming) {
-    boolean isUnnamed = naming == Naming.LATER && SwarmImages.holdsImages(swarm.nodes());
+    boolean isUnnamed = naming == Naming.LATER;
     for (var name : isUnnamed ? names.subList(0, 1) : names) {
       var complete = ImageName.complete(name);
       var image = PushedImage.of(complete, variants);

@@ -102,8 +102,7 @@ public final class ImageResolver {
     return image.equals(current) && !image.contains("@") ? SpecJson.restarted(spec) : spec;
   }
 
-  /// What the registry says of a service's image, even if a pushed image has its name. A daemon of
-  /// an earlier version responds with the pushed image.
+  /// What the registry says of a service's image, even if a pushed image has its name.
   ///
   /// @param login of `--with-registry-auth`; empty: none
   public static Optional<ResolvedImage> ofRegistry(

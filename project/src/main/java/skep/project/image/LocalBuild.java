@@ -82,8 +82,7 @@ record LocalBuild(ProjectContext context, BuildGraph graph, Naming naming) {
               .toList();
       boolean isLast = ofNodes.size() == 1;
       // An early push must move no name, and needs the local name to keep its image.
-      boolean isEarly =
-          isLast && naming == Naming.LATER && SwarmImages.holdsImages(pusher.swarm().nodes());
+      boolean isEarly = isLast && naming == Naming.LATER;
       try (var queue = new PushQueue(pusher, naming)) {
         for (var ofNode : ofNodes) {
           for (var build : order) {

@@ -99,7 +99,7 @@ public final class ProjectImages {
     }
     if (!pushed.isEmpty()) {
       var swarm = SwarmImages.read(context);
-      // Managers of earlier versions delete an image whose name another push has taken.
+      // An image can be removed from the swarm between its push and the deployment.
       for (var known : new TreeMap<>(pushed).entrySet()) {
         if (PushedImage.idIn(known.getValue()).flatMap(swarm::find).isEmpty()) {
           pushed.remove(known.getKey());

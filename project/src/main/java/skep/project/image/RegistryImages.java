@@ -9,7 +9,6 @@ import skep.common.ServicesApi;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
-import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.project.image.ImagePins.Resolve;
@@ -85,19 +84,14 @@ public record RegistryImages(StackImages pushed, List<Service> deployed) {
   private Optional<ResolvedImage> ask(String image, String login, boolean hasEarlier) {
     var context = pushed.context();
     var response = ImageResolver.ofRegistry(context, image, login);
-    boolean isHidden =
-        response.flatMap(found -> PushedImage.idIn(image + "@" + found.digest())).isPresent();
-    if (!isHidden && response.filter(found -> !found.digest().isEmpty()).isPresent()) {
+    if (response.filter(found -> !found.digest().isEmpty()).isPresent()) {
       return response;
     }
     var reason =
-        isHidden
-            ? "this node's version of skep cannot ask the registry; upgrade it, or run `skep image rm -f %s`"
-                .formatted(image)
-            : response
-                .map(ResolvedImage::error)
-                .filter(error -> !error.isEmpty())
-                .orElse("no registry was asked");
+        response
+            .map(ResolvedImage::error)
+            .filter(error -> !error.isEmpty())
+            .orElse("no registry was asked");
     context.warn(
         "warning: %s is not pulled, and stays %s: %s"
             .formatted(image, hasEarlier ? "as it was pulled before" : "the pushed image", reason));

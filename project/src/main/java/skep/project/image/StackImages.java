@@ -6,7 +6,6 @@ import java.util.stream.Collectors;
 import skep.client.PushedImages.ImageUse;
 import skep.common.ImagesApi;
 import skep.common.PlanContext;
-import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.text.ImageName;
@@ -17,11 +16,8 @@ import skep.text.ImageName;
 /// @param stack empty for a service that belongs to no stack
 public record StackImages(PlanContext context, String stack) {
 
-  /// Empty if the managers are too old for pushed images.
   List<PushedImage> all() {
-    return context.get(ImagesApi.list().ifFound()).orElse(List.of()).stream()
-        .map(ImageUse::image)
-        .toList();
+    return context.get(ImagesApi.list()).stream().map(ImageUse::image).toList();
   }
 
   /// Returns the image that `name` refers to. If only other stacks have built that name, the
@@ -53,7 +49,7 @@ public record StackImages(PlanContext context, String stack) {
   }
 
   /// Returns the pinned reference of the project's own last build of a complete name. Earlier
-  /// versions of skep give each name to one image in the whole swarm, and that image may be the
+  /// versions of skep gave each name to one image in the whole swarm, and that image may be the
   /// build of another copy of the project. The project then keeps its deployed image, unless the
   /// named image is waiting for its deployment.
   Optional<String> lastBuild(String name, List<Service> deployed) {
@@ -68,11 +64,9 @@ public record StackImages(PlanContext context, String stack) {
         .filter(_ -> isTaken(name));
   }
 
-  private boolean isMeant(PushedImage image, String name) {
+  private static boolean isMeant(PushedImage image, String name) {
     return image.hasTag(name)
-        && (!image.builtTags().contains(name)
-            || image.heldUntil().isPresent()
-            || !SwarmImages.managersKnow(SwarmImages.read(context).nodes(), Feature.STACK_BUILDS));
+        && (!image.builtTags().contains(name) || image.heldUntil().isPresent());
   }
 
   /// Returns the image's digest, or an empty string if this user may not see it. The leader then

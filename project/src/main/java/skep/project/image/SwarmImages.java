@@ -7,50 +7,25 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import skep.client.PushedImages.ImageUse;
 import skep.common.ImagesApi;
-import skep.common.NewerManagers;
 import skep.common.NodesApi;
 import skep.common.PlanContext;
-import skep.common.ProjectContext;
-import skep.common.UserError;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.NodeAbility;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
-import skep.text.ImageName;
 
 /// The swarm's pushed images and nodes, as read at one moment.
 public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
 
   public static SwarmImages read(PlanContext context) {
     context.prefetch(ImagesApi.list(), NodesApi.list());
-    var images =
-        context.get(ImagesApi.list().ifFound()).orElseThrow(() -> tooOld("the swarm's managers"));
-    return new SwarmImages(images, context.get(NodesApi.list()));
-  }
-
-  private static UserError tooOld(String where) {
-    return NewerManagers.tooOld("pushed images need a newer version of skep on " + where);
-  }
-
-  /// The leader would refuse the image too, but only after the upload.
-  void requireManagersUpgraded() {
-    var old = nodes.stream().filter(node -> node.managerStatus().isPresent() && !knowsImages(node));
-    old.findFirst()
-        .ifPresent(node -> {
-          throw tooOld(node.name());
-        });
-  }
-
-  public static boolean knowsImages(Node node) {
-    return node.description().level() >= Feature.PUSHED_IMAGES.level();
+    return new SwarmImages(context.get(ImagesApi.list()), context.get(NodesApi.list()));
   }
 
   /// The nodes that images are built for. An Engine that is silent now may only be slow.
   public List<Node> usable() {
     return nodes.stream()
         .filter(node -> takesWork(node) || NodeAbility.of(node) == NodeAbility.ENGINE_SILENT)
-        .filter(SwarmImages::knowsImages)
         .toList();
   }
 
@@ -117,30 +92,5 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
         .distinct()
         .filter(variant.layers()::contains)
         .count();
-  }
-
-  /// Whether all managers keep an image without a name, and move names in a deployment.
-  public static boolean holdsImages(List<Node> nodes) {
-    return managersKnow(nodes, Feature.HELD_IMAGES);
-  }
-
-  static boolean managersKnow(List<Node> nodes, Feature feature) {
-    return nodes.stream()
-        .filter(Node::isManagerOrToBe)
-        .allMatch(node -> node.description().level() >= feature.level());
-  }
-
-  /// Gives the name of a project's build to the image that is deployed, or `--no-build` would
-  /// return to the one that was pushed last.
-  ///
-  /// @param reference `name@digest`
-  public void tag(ProjectContext context, String reference) {
-    var name = ImageName.withoutDigest(reference);
-    var image = PushedImage.idIn(reference).flatMap(this::find).filter(it -> !it.hasTag(name));
-    if (image.isPresent()) {
-      var variants = image.get().variants().stream().map(it -> it.withNodes(List.of())).toList();
-      var named = PushedImage.of(name, variants).withBuiltTags(List.of(name));
-      context.send(ImagesApi.tag(named));
-    }
   }
 }

@@ -38,7 +38,7 @@ public final class OriginGuard {
   private final Checkout here;
   private final LastSwarm lastSwarm;
   private final List<String> doubts = new ArrayList<>();
-  private Optional<List<StackOrigin>> origins = Optional.empty();
+  private List<StackOrigin> origins = List.of();
   private OriginMatch match = OriginMatch.SAME;
   private boolean isConfirmed;
 
@@ -121,7 +121,7 @@ public final class OriginGuard {
 
   /// The origin that the swarm has.
   public Optional<StackOrigin> stored() {
-    return origins.stream().flatMap(List::stream).filter(it -> it.id().equals(stack)).findFirst();
+    return origins.stream().filter(it -> it.id().equals(stack)).findFirst();
   }
 
   /// By its revisions, because the stack may have been rolled back.
@@ -140,19 +140,14 @@ public final class OriginGuard {
   /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
   /// @param imagesFrom the stack whose images, and so whose commit, it releases
   /// @param notesFiles whether to warn if the list of Compose files differs from the stored one
-  /// @return what the deployment is to store; empty if the swarm cannot
-  public Optional<StackOrigin> originOf(
+  /// @return what the deployment is to store
+  public StackOrigin originOf(
       ComposeApp app,
       ProjectOptions given,
       boolean isOneOff,
       Optional<String> imagesFrom,
       boolean notesFiles) {
     var directory = Path.of(app.directory());
-    if (origins.isEmpty()) {
-      context.warn(
-          "note: until its managers are upgraded, this swarm does not keep the origin and commit of a stack");
-      return Optional.empty();
-    }
     // After the deployment, the snapshot of the swarm no longer has it.
     var _ = swarm();
     var selection = selection(app, given, directory);
@@ -165,19 +160,18 @@ public final class OriginGuard {
                     .formatted(stack, listed(old), listed(selection.files()))));
     var location = stored().map(StackOrigin::location).filter(this::staysAt);
     imagesFrom.ifPresent(other -> source = Optional.of(lastCommitOf(other)));
-    return Optional.of(
-        new StackOrigin(
-            stack,
-            Version.NONE,
-            Instant.EPOCH,
-            location.orElse(here.location()),
-            stored()
-                .map(StackOrigin::selection)
-                .filter(_ -> isOneOff && !isConfirmed)
-                .orElse(selection),
-            Optional.of(source()),
-            Optional.empty(),
-            Optional.empty()));
+    return new StackOrigin(
+        stack,
+        Version.NONE,
+        Instant.EPOCH,
+        location.orElse(here.location()),
+        stored()
+            .map(StackOrigin::selection)
+            .filter(_ -> isOneOff && !isConfirmed)
+            .orElse(selection),
+        Optional.of(source()),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// Empty for an operator, who has no name in the swarm.

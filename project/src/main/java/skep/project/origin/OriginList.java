@@ -22,16 +22,12 @@ public final class OriginList {
 
   private OriginList() {}
 
-  /// Empty if the swarm's version keeps none.
-  public static Optional<List<StackOrigin>> read(PlanContext context) {
-    return context.get(StacksApi.origins().ifFound());
+  public static List<StackOrigin> read(PlanContext context) {
+    return context.get(StacksApi.origins());
   }
 
-  /// Empty also if the swarm's version keeps none.
   public static Optional<StackOrigin> of(PlanContext context, String stack) {
-    return read(context).orElse(List.of()).stream()
-        .filter(origin -> origin.id().equals(stack))
-        .findFirst();
+    return read(context).stream().filter(origin -> origin.id().equals(stack)).findFirst();
   }
 
   /// Empty unless the stack runs in place.
@@ -68,7 +64,7 @@ public final class OriginList {
       PlanContext context, Optional<String> current) {
     var flags = new TreeMap<String, List<String>>();
     current.ifPresent(stack -> flags.put(stack, List.of()));
-    var origins = read(context).orElse(List.of());
+    var origins = read(context);
     if (!origins.isEmpty()) {
       var environment = context.environment();
       var working = WorkingDirectory.of(environment);

@@ -4,19 +4,13 @@ import static skep.spec.BackupOptions.LIVE;
 import static skep.spec.ProjectBackup.DUMP;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.common.NodesApi;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
 import skep.model.BackupPlan.BackupMethod;
-import skep.model.Constraint;
-import skep.model.Feature;
-import skep.model.Node;
-import skep.model.ServiceSpec;
 import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.spec.ProjectBackup;
@@ -54,9 +48,6 @@ public final class BackupWarnings {
               .formatted(String.join(", ", uncovered), advice(data.settings())));
     }
     data.settings().ifPresent(settings -> lines.addAll(obstacles(context, specs, settings)));
-    if (hasFiles && isTooOldForFiles(context, services)) {
-      lines.add(ProjectData.FILES_NEED_UPGRADE + "; `skep bootstrap apply` upgrades them");
-    }
     var idle = isWhole ? ProjectData.idleExclusions(services) : List.<String>of();
     if (!idle.isEmpty()) {
       lines.add(
@@ -89,14 +80,6 @@ public final class BackupWarnings {
         .toList();
   }
 
-  private static boolean isTooOldForFiles(
-      ProjectContext context, Collection<ServiceSpec> services) {
-    var constraints = services.iterator().next().taskTemplate().placement().constraints();
-    return context.get(NodesApi.list()).stream()
-        .filter(node -> node.isManagerOrToBe() || Constraint.allMet(constraints, node))
-        .anyMatch(node -> node.description().level() < Feature.FILE_BACKUPS.level());
-  }
-
   private static String advice(Optional<ProjectBackup> settings) {
     if (settings.isEmpty()) {
       return "the top-level key %s backs up all of a project's data".formatted(ProjectBackup.KEY);
@@ -109,20 +92,6 @@ public final class BackupWarnings {
   private static List<String> obstacles(
       ProjectContext context, StackSpecs specs, ProjectBackup settings) {
     var lines = new ArrayList<String>();
-    var older =
-        context.get(NodesApi.list()).stream()
-            .filter(node -> node.description().level() < Feature.PROJECT_BACKUPS.level())
-            .toList();
-    if (!older.isEmpty()) {
-      lines.add(
-          "skep on %s is too old for %s, so %s; `skep bootstrap apply` upgrades it"
-              .formatted(
-                  String.join(", ", older.stream().map(Node::name).sorted().toList()),
-                  ProjectBackup.KEY,
-                  older.stream().anyMatch(Node::isManagerOrToBe)
-                      ? "nothing is backed up while such a manager leads"
-                      : "backups made there lack the project's secrets"));
-    }
     var missing = new TreeSet<>(settings.options().repository().secretNames());
     missing.removeAll(specs.secrets().keySet());
     missing.removeAll(StoredNames.SECRETS.inSwarm(context));

@@ -3,9 +3,7 @@ package skep.project.restore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.project.restore.RestorePlan.RestoreStep;
 import skep.spec.DataMounts;
@@ -39,20 +37,6 @@ record NestedRestores(List<RestoreStep> steps, List<NodeDirectory> directories) 
       }
     }
     return new NestedRestores(steps, directories.stream().distinct().toList());
-  }
-
-  /// By volume name. An older node would fill the inner directory, and then refuse its snapshot.
-  SortedMap<String, String> obstacles() {
-    var obstacles = new TreeMap<String, String>();
-    for (var inner : directories) {
-      if (depth(inner.volume()) > 0
-          && inner.node().description().level() < Feature.NESTED_RESTORES.level()) {
-        obstacles.put(
-            inner.volume(),
-            "it is inside another restored directory; upgrade skep on " + inner.node().name());
-      }
-    }
-    return obstacles;
   }
 
   /// The steps, split so that each restores directories of one depth, outer ones first.

@@ -19,13 +19,11 @@ import skep.client.VolumeBackups.DumpLoad;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Constraint;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.project.data.VolumeAliases;
 import skep.spec.DataMounts;
 import skep.spec.ProjectData.DataUse;
-import skep.spec.ProjectVolume;
 
 /// Decides which snapshot restores each volume of a project, and on which node. Pure.
 ///
@@ -124,24 +122,10 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
         }
         var own = new TreeMap<>(names);
         own.keySet().retainAll(volumes);
-        var bound = bound(tied, volumes);
-        // An older node would restore into a plain volume, which then hides the directory.
-        if (node.get().description().level() < Feature.RESTORED_DIRECTORIES.level()) {
-          bound.forEach(it ->
-              obstacles.put(
-                  it.name(), "it is a host directory; upgrade skep on " + node.get().name()));
-        }
-        if (ProjectVolume.hostFile(own.firstKey()).isPresent()
-            && node.get().description().level() < Feature.FILE_BACKUPS.level()) {
-          obstacles.put(
-              own.firstKey(), "it is a single file; upgrade skep on " + node.get().name());
-        }
-        steps.add(new RestoreStep(source, own, bound, List.of(), node.get()));
+        steps.add(new RestoreStep(source, own, bound(tied, volumes), List.of(), node.get()));
       });
     }
-    var nested = NestedRestores.of(uses, steps);
-    nested.obstacles().forEach(obstacles::putIfAbsent);
-    return new RestorePlan(nested.ordered(), obstacles);
+    return new RestorePlan(NestedRestores.of(uses, steps).ordered(), obstacles);
   }
 
   private static Optional<String> obstacle(

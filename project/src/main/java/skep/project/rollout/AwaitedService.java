@@ -7,21 +7,18 @@ import skep.model.ClusterObject.Version;
 /// A service that a command waits for.
 ///
 /// @param isTied whether only the version that the command wrote counts
-/// @param written that version. A leader of level 43 does not tell it; the first one seen counts
-///   then
-/// @param isOptional whether its failure is only a warning
+/// @param written that version. If it is empty, the first version seen counts
 @RecordBuilder
-public record AwaitedService(
-    String id, String name, boolean isTied, Optional<Version> written, boolean isOptional)
+public record AwaitedService(String id, String name, boolean isTied, Optional<Version> written)
     implements AwaitedServiceBuilder.With {
 
   /// For a command that gave the service no new template.
   public static AwaitedService anyVersion(String id, String name) {
-    return new AwaitedService(id, name, false, Optional.empty(), false);
+    return new AwaitedService(id, name, false, Optional.empty());
   }
 
   /// For a command that gave it one.
   public static AwaitedService changed(String id, String name) {
-    return new AwaitedService(id, name, true, Optional.empty(), false);
+    return new AwaitedService(id, name, true, Optional.empty());
   }
 }

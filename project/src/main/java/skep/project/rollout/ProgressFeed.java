@@ -11,10 +11,7 @@ import skep.client.ApiException;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.common.ApiStream;
-import skep.common.NodesApi;
 import skep.common.Pacer;
-import skep.common.ServicesApi;
-import skep.common.TasksApi;
 import skep.core.deployments.ProgressUpdate;
 import skep.core.deployments.RolloutJudge;
 import skep.model.Deployment;
@@ -24,9 +21,8 @@ import skep.model.Service;
 import skep.model.Task;
 
 /// A copy of some services with their tasks and nodes, kept up to date by one stream from the
-/// leader. It reconnects by itself, and polls a daemon that has no such stream. Not thread-safe.
+/// leader. It reconnects by itself. Not thread-safe.
 final class ProgressFeed implements AutoCloseable {
-  private static final int NOT_FOUND = 404;
   private static final int SERVER_ERROR = 500;
 
   /// The leader sends a line every five seconds.
@@ -41,9 +37,7 @@ final class ProgressFeed implements AutoCloseable {
     LOST,
     /// Nothing has arrived, which a dead connection would explain too.
     QUIET,
-    FRESH,
-    /// The daemon has no stream, so [#poll] has to be used.
-    UNSUPPORTED
+    FRESH
   }
 
   private final Api api;
@@ -55,7 +49,6 @@ final class ProgressFeed implements AutoCloseable {
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<String, List<Task>> tasksOfService = new TreeMap<>();
   private Optional<LineFeed> stream = Optional.empty();
-  private boolean isSupported = true;
   private Instant lastLine = Instant.EPOCH;
 
   ProgressFeed(Api api, Pacer pacer, ApiStream request) {
@@ -66,9 +59,6 @@ final class ProgressFeed implements AutoCloseable {
 
   /// Takes what has arrived, and sends a request only to connect.
   FeedState refresh() throws InterruptedException {
-    if (!isSupported) {
-      return FeedState.UNSUPPORTED;
-    }
     boolean isNew = stream.isEmpty();
     try {
       stream = Optional.of(stream.orElseGet(() -> api.stream(request)));
@@ -76,11 +66,7 @@ final class ProgressFeed implements AutoCloseable {
       if (e.status() >= SERVER_ERROR) {
         return FeedState.LOST; // For example, the leader died while it was asked.
       }
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      isSupported = false;
-      return FeedState.UNSUPPORTED;
+      throw e;
     }
     var lines = stream.get();
     var line = lines.next(isNew ? NEXT_LINE : Duration.ZERO);
@@ -117,17 +103,6 @@ final class ProgressFeed implements AutoCloseable {
     update.services().forEach(service -> services.put(service.id(), service));
     update.tasks().forEach(task -> tasks.put(task.id(), task));
     update.nodes().forEach(node -> nodes.put(node.id(), node));
-  }
-
-  /// Reads these services again.
-  void poll(List<String> ids) {
-    for (var id : ids) {
-      services.put(id, api.get(ServicesApi.get(id)));
-      tasksOfService.put(id, api.get(TasksApi.ofService(id)));
-    }
-    var all = api.get(NodesApi.list());
-    nodes.clear();
-    all.forEach(node -> nodes.put(node.id(), node));
   }
 
   Optional<Deployment> deployment() {

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
@@ -41,8 +40,9 @@ public final class RolloutWatch implements AutoCloseable {
   private final ProgressFeed feed;
   private final boolean isDeployment;
   private final RolloutGoal goal;
-  private final Supplier<List<AwaitedService>> source;
-  private Optional<List<AwaitedService>> awaited = Optional.empty();
+
+  /// The services that are judged here. The list is empty for a deployment.
+  private final List<AwaitedService> awaited;
 
   private Optional<Deployment> deployment = Optional.empty();
 
@@ -50,28 +50,23 @@ public final class RolloutWatch implements AutoCloseable {
   private final Map<String, RolloutRow> rows = new LinkedHashMap<>();
 
   private RolloutWatch(
-      ProgressFeed feed,
-      boolean isDeployment,
-      RolloutGoal goal,
-      Supplier<List<AwaitedService>> source) {
+      ProgressFeed feed, boolean isDeployment, RolloutGoal goal, List<AwaitedService> awaited) {
     this.feed = feed;
     this.isDeployment = isDeployment;
     this.goal = goal;
-    this.source = source;
+    this.awaited = awaited;
   }
 
-  /// @param fallback what to wait for if the daemon that was asked is older than the leader
-  public static RolloutWatch ofDeployment(
-      Api api, Pacer pacer, String id, Supplier<List<AwaitedService>> fallback) {
+  public static RolloutWatch ofDeployment(Api api, Pacer pacer, String id) {
     var feed = new ProgressFeed(api, pacer, StacksApi.progress(id));
-    return new RolloutWatch(feed, true, RolloutGoal.VERSION, fallback);
+    return new RolloutWatch(feed, true, RolloutGoal.VERSION, List.of());
   }
 
   public static RolloutWatch ofServices(
       Api api, Pacer pacer, List<AwaitedService> services, RolloutGoal goal) {
     var ids = services.stream().map(AwaitedService::id).toList();
     var feed = new ProgressFeed(api, pacer, ServicesApi.progress(ids));
-    return new RolloutWatch(feed, false, goal, () -> services);
+    return new RolloutWatch(feed, false, goal, services);
   }
 
   /// Brings the rows up to date.
@@ -89,18 +84,14 @@ public final class RolloutWatch implements AutoCloseable {
     if (state == FeedState.LOST) {
       return false;
     }
-    if (isDeployment && state != FeedState.UNSUPPORTED) {
+    if (isDeployment) {
       deployment = Optional.of(feed.deployment().orElseThrow(RolloutWatch::forgotten));
       for (var rollout : deployment.get().services()) {
         rows.put(rollout.id(), new RolloutRow(rollout, feed.judge(rollout.id())));
       }
       return true;
     }
-    awaited = Optional.of(awaited.orElseGet(source));
-    var open = awaited.get().stream().filter(service -> !isOver(service)).toList();
-    if (state == FeedState.UNSUPPORTED) {
-      feed.poll(open.stream().map(AwaitedService::id).toList());
-    }
+    var open = awaited.stream().filter(service -> !isOver(service)).toList();
     for (var service : open) {
       var row = judged(service);
       if (state == FeedState.QUIET && row.rollout().phase().isOver()) {
@@ -168,8 +159,7 @@ public final class RolloutWatch implements AutoCloseable {
     long seen = judge.tasks().stream().mapToLong(task -> task.version().index()).max().orElse(0);
     return Rollouts.begun(service, new Version(seen))
         .withName(awaited.name())
-        .withSpecVersion(awaited.written().orElse(service.specVersion()))
-        .withIsOptional(awaited.isOptional());
+        .withSpecVersion(awaited.written().orElse(service.specVersion()));
   }
 
   private static boolean isBeingTakenBack(Service service) {
@@ -191,13 +181,11 @@ public final class RolloutWatch implements AutoCloseable {
     if (deployment().isPresent()) {
       return deployment().get().verdict();
     }
-    if (awaited.filter(services -> services.size() == rows.size()).isEmpty()) {
+    if (isDeployment || awaited.size() != rows.size()) {
       return DeploymentVerdict.RUNNING;
     }
-    // A leader without holds does not say that a dependency has failed.
-    boolean hasFailure =
-        rows.values().stream()
-            .anyMatch(row -> row.rollout().phase().isFailure() && !row.rollout().isOptional());
+    // A service without a hold does not report that its dependency has failed.
+    boolean hasFailure = rows.values().stream().anyMatch(row -> row.rollout().phase().isFailure());
     return Rollouts.verdict(
         rows.values().stream()
             .filter(row -> !hasFailure || row.rollout().phase().isOver() || !awaitsDependency(row))

@@ -22,7 +22,7 @@ import skep.model.ServiceSpec;
 import skep.view.SafeText;
 
 /// The state of a stack on which a command plans. The leader refuses a write that was planned on
-/// another. With older managers there is none, and every write is accepted. Used for one run.
+/// another. A caller without a right to the stack gets no state. Used for one run.
 public final class StackBasis {
   private static final int ATTEMPTS = 5;
 
@@ -65,7 +65,7 @@ public final class StackBasis {
   }
 
   /// Takes the stack as it is now, if it has exactly these services. That allows for the command's
-  /// own removals, and stands in for the check that older managers do not make.
+  /// own removals.
   ///
   /// @throws OutdatedPlan if anything else has changed
   public void requireServices(ProjectContext context, List<Service> staying) {

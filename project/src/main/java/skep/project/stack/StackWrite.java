@@ -3,7 +3,6 @@ package skep.project.stack;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -69,8 +68,7 @@ public final class StackWrite {
     return flag(StackParameter.INTERRUPT, interrupts);
   }
 
-  /// Lets the members of a cluster stop although other members are unhealthy. An older leader
-  /// ignores this flag, and [StackChanges#ignoresClusters] is then false.
+  /// Lets the members of a cluster stop although other members are unhealthy.
   public StackWrite ignoringClusters(boolean ignores) {
     return flag(StackParameter.IGNORE_CLUSTERS, ignores);
   }
@@ -81,7 +79,6 @@ public final class StackWrite {
     return this;
   }
 
-  /// An older leader ignores the terms.
   public StackWrite judgedBy(VisitorTerms terms) {
     if (terms.urlTimeout().isPositive()) {
       set(StackParameter.URL_TIMEOUT, GoDuration.format(terms.urlTimeout()));
@@ -89,7 +86,7 @@ public final class StackWrite {
     return flag(StackParameter.TAKE_BACK, terms.takesBack());
   }
 
-  /// A version that is held or on trial stays so. An older leader ignores this.
+  /// A version that is held or on trial stays so.
   public StackWrite editing() {
     return flag(StackParameter.EDIT, true);
   }
@@ -117,21 +114,17 @@ public final class StackWrite {
     request = request.with(parameter, value);
   }
 
-  /// An older leader ignores it.
   public StackWrite with(ProjectChange project) {
     document = document.with("project", JsonText.read(ModelJson.write(project)));
     return this;
   }
 
-  /// An older leader ignores it.
-  public StackWrite from(Optional<StackOrigin> origin) {
-    if (origin.isPresent()) {
-      document = document.with("origin", JsonText.read(ModelJson.write(origin.get())));
-    }
+  public StackWrite from(StackOrigin origin) {
+    document = document.with("origin", JsonText.read(ModelJson.write(origin)));
     return this;
   }
 
-  /// Moves the names of pushed images in the same write. An older leader ignores it.
+  /// Moves the names of pushed images in the same write.
   ///
   /// @param references `name@digest`
   public StackWrite naming(List<String> references) {
@@ -143,21 +136,16 @@ public final class StackWrite {
 
   /// Only the executor of steps calls this.
   public StackChanges send(ProjectContext context) {
-    return send(context, text -> context.send(request.write(text)));
+    return send(text -> context.send(request.write(text)));
   }
 
   /// What the leader would change.
   public StackChanges preview(PlanContext context) {
-    return send(context, text -> context.get(request.preview(text)));
+    return send(text -> context.get(request.preview(text)));
   }
 
-  private StackChanges send(PlanContext context, Function<String, StackChanges> post) {
-    var services = new LinkedHashMap<>(document.get("services").fields());
-    services.replaceAll((_, spec) -> AddressFamilies.fitted(context, spec));
-    var text =
-        document.isPresent()
-            ? JsonText.write(document.withFilled("services", new Value.Fields(services)))
-            : "";
+  private StackChanges send(Function<String, StackChanges> post) {
+    var text = document.isPresent() ? JsonText.write(document) : "";
     var token = basis.flatMap(StackBasis::token);
     token.ifPresent(it -> set(StackParameter.BASIS, it));
     int bytes = text.getBytes(UTF_8).length;

@@ -6,7 +6,6 @@ import java.time.ZoneId;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,7 +26,7 @@ import skep.model.ModelJson;
 /// memory ends with a write and with a pause, so a loop that waits sees the swarm change.
 public final class SwarmSnapshot implements Api, Pacer {
   private static final String IMAGE_LOOKUP = "/skep/images/resolve";
-  private static final Set<Integer> WITHOUT_STATE = Set.of(403, 404);
+  private static final int FORBIDDEN = 403;
 
   private final Api api;
   private final Pacer pacer;
@@ -40,8 +39,8 @@ public final class SwarmSnapshot implements Api, Pacer {
 
   /// Replaces the memory in one round trip.
   ///
-  /// @return empty if the managers are too old to tell it, or the caller has no right to the stack;
-  ///   the deployment is then refused with a better message
+  /// @return empty if the caller has no right to the stack; the deployment is then refused with a
+  ///   better message
   public Optional<StackState> load(String stack, Collection<StackRead> reads) {
     forget();
     var path = ApiPath.of("skep", "stacks", stack);
@@ -54,7 +53,7 @@ public final class SwarmSnapshot implements Api, Pacer {
     try {
       state = ModelJson.read(StackState.class, api.get(path));
     } catch (ApiException e) {
-      if (!WITHOUT_STATE.contains(e.status())) {
+      if (e.status() != FORBIDDEN) {
         throw e;
       }
       return Optional.empty();

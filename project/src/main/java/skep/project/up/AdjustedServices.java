@@ -13,6 +13,7 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
 import skep.compose.StackSpecs;
 import skep.core.deployments.Rollouts;
+import skep.model.ComposeLabels;
 import skep.model.JobSchedule;
 import skep.model.Service;
 import skep.model.Task;
@@ -75,7 +76,10 @@ final class AdjustedServices {
                 runsOnce(watch, name, spec)
                     ? SpecJson.withRestartCondition(spec, RestartCondition.NONE)
                     : spec));
-    var specs = EngineLabels.fitted(context, app.specs().withServices(services), overrides);
+    if (overrides.onlyCreates()) {
+      services.replaceAll((_, spec) -> SpecJson.withLabel(spec, ComposeLabels.CREATED, "true"));
+    }
+    var specs = app.specs().withServices(services);
     var builds = new TreeMap<>(app.builds());
     boolean hasBases =
         builds.values().stream()
@@ -102,7 +106,7 @@ final class AdjustedServices {
         && withholds(service.name());
   }
 
-  /// @param canName whether the project runs in place, and its managers name containers
+  /// @param canName whether the project runs in place
   StackSpecs withUnderscores(StackSpecs specs, boolean canName) {
     if (!canName) {
       if (UnderscoreNames.areWanted(data.options().source().environment())) {

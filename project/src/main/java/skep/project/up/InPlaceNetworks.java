@@ -17,7 +17,6 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.FixedAddresses.FixedAddress;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.IpRange;
 import skep.model.StackOrigin.InPlaceSite;
 import skep.project.stack.FileFaults;
@@ -38,14 +37,10 @@ record InPlaceNetworks(
   /// Changes nothing.
   ///
   /// @throws UserError if a network of the Engine is missing, or is in the way
-  static InPlaceNetworks read(
-      PlanContext context, ComposeApp app, Optional<InPlaceSite> site, OlderNodes older)
+  static InPlaceNetworks read(PlanContext context, ComposeApp app, Optional<InPlaceSite> site)
       throws ComposeException {
     var asked = app.addresses();
-    if (site.isPresent() && !asked.portFaults().isEmpty()) {
-      older.require(Feature.BOUND_PORTS, site.get());
-    }
-    if (site.isEmpty() || !older.without(Feature.FIXED_ADDRESSES, site.get()).isEmpty()) {
+    if (site.isEmpty()) {
       FileFaults.warn(context, asked.ignored());
       return new InPlaceNetworks(List.of(), List.of(), new TreeSet<>(), List.of());
     }

@@ -12,7 +12,6 @@ import skep.project.files.ProjectFiles;
 /// @param changes as the leader foresees them
 /// @param files to send
 /// @param hasAllServices false if profiles or the choice of services leave some out
-/// @param hasComposeRules whether all managers know them; an earlier leader names no order
 /// @param built the names of the services that have `build:`
 public record PlannedStack(
     StackSpecs specs,
@@ -22,14 +21,12 @@ public record PlannedStack(
     ProjectFiles files,
     UpRestarts restarts,
     boolean hasAllServices,
-    boolean hasComposeRules,
     List<String> built) {
 
   /// Whether the change would name an order if it replaced a running task. Jobs have none, and
   /// restarts are added after the plan.
   public boolean hasOrder(StackChange change) {
-    return hasComposeRules
-        && !restarts.services().containsKey(change.name())
+    return !restarts.services().containsKey(change.name())
         && changes.deployed().stream()
             .anyMatch(old -> old.id().equals(change.id()) && !old.spec().mode().isJob());
   }

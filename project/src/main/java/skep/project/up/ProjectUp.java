@@ -124,8 +124,7 @@ public final class ProjectUp {
         if (changes.isPresent()) {
           changes.get().warnings().forEach(it -> target.context().warn("warning: " + it));
           var stack = plan.stack().orElseThrow();
-          return Optional.of(
-              new UpResult(stack, stack.specs(), changes.get(), executor.restarted()));
+          return Optional.of(new UpResult(stack, stack.specs(), changes.get()));
         }
         prepareNextPlan(plan);
       } catch (OutdatedPlan _) {

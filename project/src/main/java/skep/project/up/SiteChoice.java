@@ -10,7 +10,6 @@ import skep.common.UserError;
 import skep.common.VolumesApi;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.StackOrigin.InPlaceSite;
@@ -131,11 +130,7 @@ record SiteChoice(
         && mountsOwnPath(app)
         && !exists(app, deployed)
         && copies(app).isEmpty()
-        && here.find()
-            .filter(node ->
-                OlderNodes.of(context).withoutInPlace(node).isEmpty()
-                    && here.sees(node, here.directory(app)))
-            .isPresent();
+        && here.find().filter(node -> here.sees(node, here.directory(app))).isPresent();
   }
 
   private boolean mountsOwnPath(ComposeApp app) {
@@ -161,13 +156,6 @@ record SiteChoice(
                     "a project runs in place only if the command runs on a node, and this one reaches the swarm through "
                         + context.place(),
                     "put the project on a node, and run the command there"));
-    var old = OlderNodes.of(context).withoutInPlace(node);
-    if (!old.isEmpty()) {
-      throw refusal(
-          "%s needs a newer version of skep on %s"
-              .formatted(Feature.IN_PLACE.name(), String.join(", ", old)),
-          "upgrade with `skep bootstrap apply`");
-    }
     requireSameFiles(node, app);
     return new InPlaceSite(node.id(), node.name(), Utf8Paths.text(here.directory(app)));
   }

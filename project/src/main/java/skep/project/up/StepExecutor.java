@@ -3,9 +3,7 @@ package skep.project.up;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,7 +22,6 @@ import skep.common.Wait;
 import skep.model.Service;
 import skep.project.data.LabelChange;
 import skep.project.data.VolumeCensus;
-import skep.project.image.SwarmImages;
 import skep.project.restore.ProjectRestore;
 import skep.project.stack.StackWrite;
 
@@ -47,7 +44,6 @@ public final class StepExecutor {
   private final ProjectContext context;
   private final Optional<UpParts> up;
   private final SortedSet<String> removed = new TreeSet<>();
-  private final SortedMap<String, String> restarted = new TreeMap<>();
 
   /// The leader's response to the last [UpStep.Deploy] step, or empty before the first such step.
   private Optional<StackChanges> changes = Optional.empty();
@@ -116,10 +112,6 @@ public final class StepExecutor {
       case UpStep.HandOver handOver -> handOver(handOver);
       case UpStep.RequireServices(var basis, var services) ->
           basis.requireServices(context, services);
-      case UpStep.NameImages(var references) -> {
-        var swarm = SwarmImages.read(context);
-        references.forEach(reference -> swarm.tag(context, reference));
-      }
       case UpStep.Deploy(var write) -> {
         var caller = up.map(it -> it.target().caller()).orElse(context);
         var sent = caller.deploying(() -> write.send(caller));
@@ -130,8 +122,7 @@ public final class StepExecutor {
       case UpStep.RecordMounts(var data) ->
           relabel(() -> data.labelsAfter(VolumeCensus.read(context)), false);
       case UpStep.ChangeSite(var change) -> new SiteMove(context).finish(change);
-      case UpStep.Restart(var restarts, var planned) ->
-          restarted.putAll(restarts.finish(context, planned.changes(), changes.orElseThrow()));
+      case UpStep.Restart(var restarts, var planned) -> restarts.report(context, planned.changes());
     }
   }
 
@@ -194,10 +185,5 @@ public final class StepExecutor {
   /// Returns the names of the services that steps have removed in preparation for the deployment.
   SortedSet<String> removed() {
     return removed;
-  }
-
-  /// Returns the services that this run starts again, as a map from name to id.
-  SortedMap<String, String> restarted() {
-    return restarted;
   }
 }

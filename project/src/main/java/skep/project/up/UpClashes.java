@@ -42,7 +42,7 @@ final class UpClashes {
         .filter(service -> !isWithheld.test(service.getKey()))
         .forEach(service -> addresses.check(service.getValue()));
     if (!options.sharesData()) {
-      var origins = OriginList.read(context).orElse(List.of());
+      var origins = OriginList.read(context);
       SpecJson.read(app.specs())
           .values()
           .forEach(new DataClashes(copies, data.volumeOwners(), origins, report)::check);

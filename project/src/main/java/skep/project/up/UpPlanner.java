@@ -38,7 +38,6 @@ import skep.project.origin.OriginGuard;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreInputs;
 import skep.project.restore.ProjectRestore.RestoreOptions;
-import skep.project.stack.AddressFamilies;
 import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.FileFaults;
 import skep.project.stack.SpecJson;
@@ -90,9 +89,7 @@ final class UpPlanner {
   private final ComposeApp app;
   private final OriginGuard guard;
   private final SiteChange site;
-  private final Optional<StackOrigin> origin;
-
-  private final OlderNodes older;
+  private final StackOrigin origin;
 
   /// The deployed services that are still in the Compose files but are left out of this run.
   /// `--remove-orphans` must not remove them.
@@ -149,24 +146,16 @@ final class UpPlanner {
     boolean isOneOff = options.overrides().oneOff().isPresent();
     boolean hasWarned = checkOverride(target.given());
     this.origin =
-        guard
-            .originOf(app, target.given(), isOneOff, source, !hasWarned)
-            .map(it -> it.withInPlace(site.after()));
+        guard.originOf(app, target.given(), isOneOff, source, !hasWarned).withInPlace(site.after());
     if (!isOneOff && !deployed.isEmpty()) {
       StaleCheckout.check(context, options, basis, guard);
     }
-    this.older = OlderNodes.of(context);
-    older.requireCanaries(options.canary(), app.specs());
-    older.warning().ifPresent(context::warn);
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     if (options.restore().isEmpty()) {
       context.get(NetworksApi.list()).forEach(this::requireSameProtection);
     }
-    older.requireSharedNetworks(app.specs());
-    older.requireHooks(app.specs());
-    older.requireClusters(app.specs());
-    this.networks = InPlaceNetworks.read(context, app, site.after(), older);
+    this.networks = InPlaceNetworks.read(context, app, site.after());
     this.imagePlan =
         site.after().isPresent() && images.canUseHost()
             ? Optional.empty()
@@ -259,8 +248,8 @@ final class UpPlanner {
         isPartial ? guard.stored().flatMap(StackOrigin::hostData) : Optional.<WrittenPaths>empty();
     var hostData = DataClashes.hostData(data.usualName(), app.directory(), specs, kept);
     return new StackWrite(specs)
-        .from(origin.map(it -> it.withHostData(Optional.of(hostData))))
-        .naming(older.holdImages() ? images.names() : List.of())
+        .from(origin.withHostData(Optional.of(hostData)))
+        .naming(images.names())
         .changingSite(site.isChange());
   }
 
@@ -268,8 +257,7 @@ final class UpPlanner {
   /// stack already uses, drops the backups if `--no-backups` is given, and otherwise keeps the
   /// deployed backup settings.
   private ComposeApp withOmissions(ComposeApp original) {
-    var specs =
-        UpOmissions.withoutTakenAliases(context, AddressFamilies.fitted(context, original.specs()));
+    var specs = UpOmissions.withoutTakenAliases(context, original.specs());
     specs = options.omitsBackups() ? UpOmissions.withoutBackups(context, specs, deployed) : specs;
     var untracked = GitFiles.untrackedIn(Utf8Paths.of(original.directory()));
     return original.withSpecs(
@@ -322,8 +310,7 @@ final class UpPlanner {
       steps.add(new UpStep.PlanAgain(new TreeMap<>()));
       return new UpPlan(steps, Optional.empty());
     }
-    var named =
-        adjusted.withUnderscores(pinned, site.after().isPresent() && older.knowCreatedServices());
+    var named = adjusted.withUnderscores(pinned, site.after().isPresent());
     var stack = planStack(networks.addedTo(named));
     // Only `compose create` finds outdated services. It removes their containers before it deploys.
     var outdated =
@@ -377,7 +364,6 @@ final class UpPlanner {
         files,
         UpRestarts.of(context, specs, deployed, this::isRecreated, changes.onlyAddsLabels()),
         app.omitted().isEmpty(),
-        older.knowComposeRules(),
         List.copyOf(app.builds().keySet()));
   }
 
@@ -400,12 +386,9 @@ final class UpPlanner {
           new UpStep.HandOver(app.name(), removed, staying, data.takeovers(), options.timeout()));
     }
     // Check in the client that nobody else has changed the services. The leader cannot make this
-    // check after the run's own removals, and older managers never make it.
-    if (!removed.isEmpty() || basis.token().isEmpty()) {
+    // check after the run's own removals.
+    if (!removed.isEmpty()) {
       steps.add(new UpStep.RequireServices(basis, staying));
-    }
-    if (!older.holdImages() && !images.names().isEmpty()) {
-      steps.add(new UpStep.NameImages(images.names()));
     }
     return steps;
   }
@@ -484,12 +467,10 @@ final class UpPlanner {
     deployed.forEach(service -> others.add(service.name()));
     others.removeAll(specs.services().keySet());
     others.removeAll(data.replaced());
-    return write.pruning(older.knowComposeRules() || others.isEmpty(), others);
+    return write.pruning(true, others);
   }
 
   /// Warns of orphans, which are deployed services that the Compose files no longer contain.
-  /// Refuses `--remove-orphans` if the managers are too old to exempt the services that this run
-  /// only leaves out.
   ///
   /// @return the deployed services that are still in the files but are left out of this run
   private List<String> checkOrphans() {
@@ -500,12 +481,6 @@ final class UpPlanner {
         others.stream()
             .filter(name -> app.omitted().contains(name) || adjusted.withholds(name))
             .toList();
-    if (options.prunes() && !omitted.isEmpty() && !older.knowComposeRules()) {
-      throw UserError.usage(
-          "with these managers --remove-orphans would also remove %s, which this run leaves out"
-              .formatted(String.join(", ", omitted)),
-          "upgrade them, or name no services and add --profile for theirs; nothing was changed");
-    }
     omitted.forEach(others::remove);
     if (!options.prunes() && !others.isEmpty()) {
       context.warn(

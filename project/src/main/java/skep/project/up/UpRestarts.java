@@ -10,18 +10,14 @@ import java.util.function.Predicate;
 import skep.client.StackDocument.StackChanges;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
-import skep.common.ServicesApi;
 import skep.common.TasksApi;
-import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
-import skep.model.ModelJson;
 import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
-import skep.text.JsonText;
 import skep.view.ServiceHealth;
 
 /// The services that a deployment starts again, changed or not. Like Compose, `up` does so with
@@ -96,32 +92,11 @@ public record UpRestarts(SortedMap<String, Service> services) {
     return specs.withServices(all);
   }
 
-  /// Names those that the plan does not. An older leader ignores the count in a deployment, and is
-  /// asked for each service.
-  ///
-  /// @return ids by name of the restarted services
-  SortedMap<String, String> finish(ProjectContext context, StackChanges plan, StackChanges done) {
-    var restarted = new TreeMap<String, String>();
+  /// Prints the restarts that the plan does not show as a change.
+  void report(ProjectContext context, StackChanges plan) {
     var planned = Stacks.changedServices(plan);
-    var changed = Stacks.changedServices(done);
-    services.forEach((name, old) -> {
-      if (!planned.containsKey(name)) {
-        context.line("restarting " + name);
-      }
-      if (!changed.containsKey(name)) {
-        VersionConflicts.retry(() -> restart(context, old));
-      }
-      restarted.put(name, old.id());
-    });
-    return restarted;
-  }
-
-  private static void restart(ProjectContext context, Service old) {
-    var now = context.get(ServicesApi.get(old.id()).json());
-    if (ModelJson.read(Service.class, JsonText.write(now))
-        .specVersion()
-        .equals(old.specVersion())) {
-      context.send(ServicesApi.update(now, SpecJson.restarted(now.get("Spec"))));
-    }
+    services.keySet().stream()
+        .filter(name -> !planned.containsKey(name))
+        .forEach(name -> context.line("restarting " + name));
   }
 }

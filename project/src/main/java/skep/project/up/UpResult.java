@@ -1,6 +1,5 @@
 package skep.project.up;
 
-import java.util.SortedMap;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.StackSpecs;
 
@@ -8,9 +7,4 @@ import skep.compose.StackSpecs;
 ///
 /// @param specs of the deployed services
 /// @param changes the leader's response
-/// @param restarted ids by name of the services that start again
-public record UpResult(
-    PlannedStack plan,
-    StackSpecs specs,
-    StackChanges changes,
-    SortedMap<String, String> restarted) {}
+public record UpResult(PlannedStack plan, StackSpecs specs, StackChanges changes) {}

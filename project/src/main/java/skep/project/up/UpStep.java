@@ -68,11 +68,6 @@ public sealed interface UpStep {
   /// Ends the plan unless the stack has exactly these services.
   record RequireServices(StackBasis basis, List<Service> services) implements UpStep {}
 
-  /// Moves the names of images before the deployment, for managers that cannot do it in one write.
-  ///
-  /// @param references `name@digest`
-  record NameImages(List<String> references) implements UpStep {}
-
   /// The one write that changes services, and the names of their images.
   record Deploy(StackWrite write) implements UpStep {}
 
@@ -85,6 +80,6 @@ public sealed interface UpStep {
   /// Forgets the volumes of the directory that a stack has left.
   record ChangeSite(SiteChange change) implements UpStep {}
 
-  /// Names the services that start again, and asks an older leader for each.
+  /// Names the services that start again.
   record Restart(UpRestarts restarts, PlannedChanges changes) implements UpStep {}
 }

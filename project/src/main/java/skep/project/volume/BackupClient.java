@@ -26,7 +26,6 @@ import skep.common.UserError;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -100,11 +99,10 @@ public record BackupClient(ProjectContext context, String volume) {
         .findFirst();
   }
 
-  /// Those that can read backups, managers first.
+  /// Returns the Ready nodes, managers first.
   public List<Node> readyNodes() {
     return context.get(NodesApi.list()).stream()
         .filter(node -> node.status().state() == NodeState.READY)
-        .filter(node -> node.description().level() >= Feature.VOLUME_BACKUPS.level())
         .sorted(
             Comparator.comparing((Node node) -> !node.isWantedManager()).thenComparing(Node::name))
         .toList();
@@ -155,7 +153,7 @@ public record BackupClient(ProjectContext context, String volume) {
     return list(node, options, Map.of());
   }
 
-  /// Empty if the node's version of skep cannot tell.
+  /// Empty if the node does not report the snapshot's size.
   public Optional<Long> sizeBytes(
       BackupSnapshot snapshot, Node node, SortedMap<String, String> options) {
     return snapshot

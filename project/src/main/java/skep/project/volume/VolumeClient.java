@@ -8,7 +8,6 @@ import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.DataWarning;
 import skep.client.UnreachableException;
-import skep.common.MovesApi;
 import skep.common.NodesApi;
 import skep.common.ProjectContext;
 import skep.common.ServicesApi;
@@ -32,11 +31,6 @@ public record VolumeClient(ProjectContext context) {
 
   public VolumeInfo get(String name) {
     return context.get(VolumesApi.get(name));
-  }
-
-  /// An older daemon answers 404, which must not read as "no such volume".
-  public void requireMoves() {
-    var _ = context.get(MovesApi.list());
   }
 
   public VolumeInfo getWithSizes(String name) {

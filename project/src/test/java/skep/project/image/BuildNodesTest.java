@@ -24,13 +24,12 @@ class BuildNodesTest {
       delimiter = '|',
       textBlock =
           """
-          x86_64/ready/49 amd64/ready/48   | ''          | ''
-          x86_64/ready/49 aarch64/down/49  | ''          | ''
-          x86_64/ready/49 aarch64/ready/49 | linux/amd64 | ''
-          x86_64/ready/49 aarch64/ready/49 | ''          | it runs linux/amd64, and shop-web is needed for linux/amd64 and linux/arm64
-          x86_64/ready/49 aarch64/ready/49 | linux/arm64 | it runs linux/amd64, and shop-web is needed for linux/arm64
-          x86_64/down/49 x86_64/ready/49   | ''          | it is not ready
-          x86_64/ready/48                  | ''          | needs a newer version of skep there
+          x86_64/ready amd64/ready   | ''          | ''
+          x86_64/ready aarch64/down  | ''          | ''
+          x86_64/ready aarch64/ready | linux/amd64 | ''
+          x86_64/ready aarch64/ready | ''          | it runs linux/amd64, and shop-web is needed for linux/amd64 and linux/arm64
+          x86_64/ready aarch64/ready | linux/arm64 | it runs linux/amd64, and shop-web is needed for linux/arm64
+          x86_64/down x86_64/ready   | ''          | it is not ready
           """)
   void a_node_builds_only_if_no_other_architecture_is_needed(
       String nodes, String platform, String refusal) throws ComposeException {
@@ -48,8 +47,7 @@ class BuildNodesTest {
     var json =
         "{'ID':'%s','Spec':{},'Status':{'State':'%s'},'Description':{'Platform':{'OS':'linux','Architecture':'%1$s'}}}"
             .formatted(parts[0], parts[1]);
-    var node = ModelJson.read(Node.class, json.replace('\'', '"'));
-    return node.withDescription(node.description().withLevel(Integer.parseInt(parts[2])));
+    return ModelJson.read(Node.class, json.replace('\'', '"'));
   }
 
   private static List<SharedBuild> builds(String platform) throws ComposeException {

@@ -19,7 +19,6 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject;
 import skep.compose.ProjectOptions;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeInfo;
@@ -183,18 +182,13 @@ class RestorePlanTest {
   }
 
   @Test
-  void a_host_directory_is_created_by_a_node_that_can() throws Exception {
+  void a_host_directory_is_created_with_the_options_of_its_volume() throws Exception {
     var file =
         """
         services: {db: {image: x, volumes: ["bound:/a", "plain:/b"]}}
         volumes: {plain: {}, bound: {driver_opts: {type: none, o: bind, device: /srv/x}}}
         """;
     snapshot("s1", false, NODES, "p_bound", "p_plain");
-    assertThat(plan(file, Map.of()).obstacles()).containsOnlyKeys("p_bound");
-
-    var old = NODES.getFirst();
-    var current = old.withDescription(old.description().withLevel(Feature.LEVEL));
-    snapshot("s2", false, List.of(current), "p_bound", "p_plain");
     var plan = plan(file, Map.of());
 
     assertThat(plan.obstacles()).isEmpty();

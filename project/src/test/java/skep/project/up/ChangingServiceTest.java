@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.StackDocument.StackChanges;
 import skep.common.Api;
 import skep.common.Pacer;
 import skep.common.ProjectContext;
@@ -38,16 +35,6 @@ class ChangingServiceTest {
     assertThat(PendingPulls.store(new QuietContext(api), SERVICE, "nginx@sha256:2")).isTrue();
 
     assertThat(api.stored).singleElement().asString().contains("nginx@sha256:2");
-  }
-
-  @Test
-  void a_restart_that_an_older_leader_has_ignored_happens_once() {
-    var api = new BusyApi(3);
-    var none = new StackChanges(List.of(), 1, List.of(), Optional.empty(), false, false);
-
-    new UpRestarts(new TreeMap<>(Map.of("web", SERVICE))).finish(new QuietContext(api), none, none);
-
-    assertThat(api.stored).singleElement().asString().contains("\"ForceUpdate\":1");
   }
 
   @Test

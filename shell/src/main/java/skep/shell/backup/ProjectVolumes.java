@@ -70,13 +70,6 @@ record ProjectVolumes(String stack, ProjectData data) {
                 .formatted(shown(item), item.kind().obstacle().orElseThrow(), stack));
       }
     }
-    for (var item : data.items()) {
-      if (item.isFileToBackUp() && !isTried(item)) {
-        context.warn(
-            "warning: no backup covers %s: %s"
-                .formatted(shown(item), ProjectData.FILES_NEED_UPGRADE));
-      }
-    }
     var excluded = data.with(DataCoverage.EXCLUDED).stream().map(this::shown).toList();
     if (!excluded.isEmpty()) {
       context.warn("note: excluded from backups: " + String.join(", ", excluded));

@@ -127,7 +127,6 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     var arguments = stack.arguments();
     var progress = ComposeArguments.progress(stack.context(), arguments);
     boolean isDry = ComposeArguments.isDry(arguments);
-    stack.warnOfOldNodes(leaving);
     var volumes = arguments.isOn("--volumes") ? volumes() : List.<VolumeInfo>of();
     var deleted = volumes.stream().map(VolumeInfo::name).toList();
     var staying =

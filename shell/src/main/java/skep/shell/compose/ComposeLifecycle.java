@@ -134,7 +134,6 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   private static ComposeStack opened(CommandContext context, Arguments arguments) {
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
     stack.warnOfAbsence();
-    stack.warnOfOldNodes(stack.selected());
     return stack;
   }
 

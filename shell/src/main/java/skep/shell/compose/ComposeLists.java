@@ -178,7 +178,7 @@ final class ComposeLists {
       }
     }
     var files = new TreeMap<String, String>();
-    for (var origin : OriginList.read(context).orElse(List.of())) {
+    for (var origin : OriginList.read(context)) {
       files.put(origin.id(), ContainerLabels.configFiles(origin));
     }
     if (isJson && !arguments.isOn("--quiet")) {

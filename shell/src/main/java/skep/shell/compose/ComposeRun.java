@@ -11,11 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import skep.common.Exit;
-import skep.common.NodesApi;
-import skep.common.UserError;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
-import skep.model.Node;
 import skep.model.Service;
 import skep.model.ServiceRules;
 import skep.model.ServiceSpec.DependencyCondition;
@@ -90,7 +86,7 @@ final class ComposeRun {
     boolean hasInput = ComposeExec.hasInput(arguments);
     boolean isTty = ComposeExec.isTty(context, arguments);
     var deploy = ComposeDeploy.open(context, arguments, List.of(key));
-    boolean isSimulated = (hasInput || isTty) && !takesInput(context);
+    boolean isSimulated = (hasInput || isTty) && ServiceRun.hasSimulatedNode(context);
     var oneOff = new OneOffSpec(deploy.stack(), key);
     var earlier = NamedRuns.removedByHand(deploy.stack(), arguments.text("--name"));
     var overrides =
@@ -128,41 +124,16 @@ final class ComposeRun {
       CommandContext context, Arguments arguments, Value job, boolean hasInput, boolean isTty) {
     boolean removes = arguments.isOn("--rm");
     if (arguments.isOn("--detach")) {
-      return ServiceRun.detached(context, removes ? removedAtEnd(context, job) : job, START_LIMIT);
+      return ServiceRun.detached(
+          context,
+          removes ? SpecJson.withLabel(job, ComposeLabels.AUTO_REMOVE, "true") : job,
+          START_LIMIT);
     }
     boolean keeps =
         arguments.has("--name")
             && !removes
             && ServiceRules.directory(job.get("Labels").fields()).isPresent();
     return ServiceRun.attached(context, job, START_LIMIT, hasInput, isTty, keeps);
-  }
-
-  private static Value removedAtEnd(CommandContext context, Value job) {
-    if (context.get(NodesApi.list()).stream()
-        .filter(Node::isManagerOrToBe)
-        .allMatch(node -> node.description().level() >= Feature.REMOVED_RUNS.level())) {
-      return SpecJson.withLabel(job, ComposeLabels.AUTO_REMOVE, "true");
-    }
-    context.warn(
-        "note: a manager has an older skep, so the job stays until `skep compose down` despite --rm");
-    return job;
-  }
-
-  /// False for the demo, whose containers have no process.
-  ///
-  /// @throws UserError if a node would drop the input
-  private static boolean takesInput(CommandContext context) {
-    var others = ServiceRun.nodesWithoutInput(context);
-    var older =
-        others.stream().filter(node -> !ServiceRun.isSimulated(node)).map(Node::name).toList();
-    if (!older.isEmpty()) {
-      throw new UserError(
-          Exit.FAILED,
-          "skep on %s is too old to give the command input or a terminal"
-              .formatted(String.join(", ", older)),
-          "add `-T --interactive=false`, or upgrade with `skep bootstrap apply`; nothing was changed");
-    }
-    return others.isEmpty();
   }
 
   /// The leader holds back the other dependents, but knows nothing of the job's conditions.

@@ -67,8 +67,7 @@ final class ComposeSignals {
           && !new KeptContainers(context).appliesTo(service)) {
         throw new UserError(
             Exit.FAILED,
-            "%s cannot be paused: only services that run in place can, on nodes with this version of skep"
-                .formatted(service.name()),
+            "%s cannot be paused: only services that run in place can".formatted(service.name()),
             "use `skep compose stop` and `start`; nothing was changed");
       }
     }

@@ -1,7 +1,6 @@
 package skep.shell.compose;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -213,12 +212,6 @@ record ComposeStack(
         .ifPresent(text -> {
           throw new UserError(Exit.FAILED, text, "");
         });
-  }
-
-  /// Warns if `--timeout` cannot reach the tasks of these services.
-  void warnOfOldNodes(Collection<Service> services) {
-    ComposeArguments.stopTimeout(arguments)
-        .ifPresent(timeout -> timeout.warnOfOldNodes(context, services, this::keyOf));
   }
 
   /// The tasks of a service now, the newest first.

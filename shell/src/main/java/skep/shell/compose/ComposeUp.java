@@ -210,7 +210,6 @@ final class ComposeUp {
             ? arguments.positionals()
             : chosen;
     var existing = named.stream().flatMap(key -> stack.service(key).stream()).toList();
-    stack.warnOfOldNodes(existing);
     var overrides =
         new ServiceOverrides(
             scale(stack),

@@ -73,7 +73,7 @@ record EngineHealthWait(ComposeStack stack, Instant began) {
       var state = running.get(task.id());
       return state.isPresent() && !state.text().equals(EarlyChecks.NOT_HEALTHY);
     } catch (ApiException e) {
-      // An earlier version of skep lacks the list, and runs no early checks.
+      // The task has passed the check of skep, so a lasting refusal does not fail the wait.
       return !Retries.isTemporary(e);
     }
   }

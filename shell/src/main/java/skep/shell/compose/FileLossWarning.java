@@ -51,7 +51,7 @@ final class FileLossWarning {
     lines(replicas).forEach(context::warn);
   }
 
-  /// Empty if the node is away, slow or of an earlier version, or the user may not read the files.
+  /// Empty if the node is away or slow, or the user may not read the files.
   private static CompletableFuture<Optional<UnsavedFiles>> ask(Api api, Task task) {
     var request =
         new TransferRequest(

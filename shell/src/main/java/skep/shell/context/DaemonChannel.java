@@ -110,7 +110,8 @@ record DaemonChannel(
     return new Probed(this, Fitness.MANAGER, "");
   }
 
-  /// Managers before 0.9.0 send neither `Skep-Has-Quorum` nor `Skep-Swarm-Id`.
+  /// An upgrade begins on a daemon of any release, and those before 0.9.0 send neither
+  /// `Skep-Has-Quorum` nor `Skep-Swarm-Id`.
   private Probed probed(ApiClient.ApiAnswer answer) {
     var swarm = isOfUser ? Value.noFields() : JsonText.read(answer.body()).get("Swarm");
     var control = swarm.get("ControlAvailable");

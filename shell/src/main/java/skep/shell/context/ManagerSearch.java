@@ -213,7 +213,7 @@ final class ManagerSearch {
 
     private Optional<char[]> ask(Supplier<Optional<char[]>> question) {
       if (isChosen()) {
-        return question.get(); // A host of an earlier version takes further logins.
+        return question.get(); // The search has ended, so no other question can interfere.
       }
       var answer = new CompletableFuture<Optional<char[]>>();
       questions.add(() -> answer.complete(question.get()));

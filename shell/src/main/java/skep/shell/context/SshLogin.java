@@ -1,5 +1,6 @@
 package skep.shell.context;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import skep.bootstrap.ssh.SshConfig;
 import skep.bootstrap.ssh.SshConnector;
 import skep.bootstrap.ssh.SshHost;
 import skep.bootstrap.ssh.SshTarget;
+import skep.client.DaemonDialer;
+import skep.client.StreamConnection;
 import skep.common.UserDirectories;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 
@@ -59,13 +62,22 @@ record SshLogin(
     if (multiplexer.isPresent()) {
       return new DaemonChannel(multiplexer.get(), true, isOfUser, multiplexer.get());
     }
-    // The host has an earlier version of skep, so each request takes a channel of its own.
+    // The host cannot run the relay, so each request takes a channel of its own. That is enough to
+    // read the version of any release, and to back its swarm up before an upgrade.
     if (isOfUser) {
-      var logins = new RelayLogins(own, () -> connect(way, connector));
-      return new DaemonChannel(logins, false, true, logins::close);
+      return new DaemonChannel(() -> dialAsUser(own), false, true, () -> {});
     }
     own.requireDaemon(ApiOverSsh.SOCKET);
     return new DaemonChannel(() -> ApiOverSsh.dial(own), false, false, () -> {});
+  }
+
+  private static DaemonDialer.Connection dialAsUser(SshHost host) throws IOException {
+    try {
+      var stream = host.relay();
+      return new StreamConnection(stream.in(), stream.out(), stream);
+    } catch (HostException e) {
+      throw new IOException(e.text(), e);
+    }
   }
 
   @Override

@@ -219,7 +219,7 @@ public final class ImageCommands {
 
   private static Exit runPrune(CommandContext context, Arguments arguments) {
     boolean isDry = arguments.isOn(DRY_RUN);
-    var nodes = SwarmImages.read(context).nodes().stream().filter(SwarmImages::knowsImages);
+    var nodes = SwarmImages.read(context).nodes().stream();
     int removed = 0;
     var failures = new ArrayList<String>();
     for (var node : nodes.sorted(Comparator.comparing(Node::name, NaturalOrder.ORDER)).toList()) {

@@ -2,7 +2,6 @@ package skep.shell.ingress;
 
 import static java.util.stream.Collectors.joining;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import skep.client.UnreachableException;
 import skep.common.ApiRead;
 import skep.common.NodesApi;
 import skep.model.ClientAddress;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
@@ -64,9 +62,8 @@ public final class ClientAddressWarnings {
     if (ports.isEmpty() || asked.equals(Optional.of(ClientAddress.GATEWAY))) {
       return Optional.empty();
     }
-    var old = outdated(nodes);
-    if (!old.isEmpty() || (asked.isEmpty() && service.addressesSince().isEmpty())) {
-      return Optional.of(seesGateway(service, old));
+    if (asked.isEmpty() && service.addressesSince().isEmpty()) {
+      return Optional.of(seesGateway(service));
     }
     boolean isEverywhere =
         nodes.size() < 2
@@ -88,25 +85,15 @@ public final class ClientAddressWarnings {
 
   /// The services with a task that sees outside clients as its gateway although nobody asked for
   /// it.
-  public static List<Warning> ofGateways(
-      List<Service> services, List<Task> tasks, List<Node> nodes) {
-    var warnings = new ArrayList<Warning>();
-    for (var service : services.stream().filter(ClientAddressWarnings::isExposed).toList()) {
-      var live =
-          tasks.stream()
-              .filter(task -> task.isLive() && task.serviceId().equals(service.id()))
-              .toList();
-      var used = live.stream().flatMap(task -> task.nodeId().stream()).toList();
-      var old =
-          outdated(
-              nodes.stream()
-                  .filter(node -> node.isManagerOrToBe() || used.contains(node.id()))
-                  .toList());
-      if (live.stream().anyMatch(task -> !old.isEmpty() || ClientAddress.isLegacy(service, task))) {
-        warnings.add(seesGateway(service, old));
-      }
-    }
-    return warnings;
+  public static List<Warning> ofGateways(List<Service> services, List<Task> tasks) {
+    return services.stream()
+        .filter(ClientAddressWarnings::isExposed)
+        .filter(service ->
+            tasks.stream()
+                .filter(task -> task.isLive() && task.serviceId().equals(service.id()))
+                .anyMatch(task -> ClientAddress.isLegacy(service, task)))
+        .map(ClientAddressWarnings::seesGateway)
+        .toList();
   }
 
   /// Whether clients from outside reach `service`, and it has not asked for the gateway.
@@ -116,22 +103,11 @@ public final class ClientAddressWarnings {
         && !service.taskEndpoint().ports().stream().allMatch(PortConfig::isLoopback);
   }
 
-  /// @param old names of the nodes that must be upgraded first
-  private static Warning seesGateway(Service service, List<String> old) {
+  private static Warning seesGateway(Service service) {
     return new Warning(
         "%s can see outside clients as the gateway of its own subnet, and may trust them"
             .formatted(service.name()),
-        old.isEmpty()
-            ? "skep service update --force " + service.name()
-            : "upgrade skep on %s first: skep bootstrap apply".formatted(String.join(", ", old)));
-  }
-
-  private static List<String> outdated(List<Node> nodes) {
-    return nodes.stream()
-        .filter(node -> node.description().level() < Feature.CLIENT_ADDRESSES.level())
-        .map(Node::name)
-        .sorted()
-        .toList();
+        "skep service update --force " + service.name());
   }
 
   private static List<PortConfig> sensitivePorts(Service service) {

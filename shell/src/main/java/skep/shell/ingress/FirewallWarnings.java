@@ -48,7 +48,7 @@ public final class FirewallWarnings {
         }
       }
     } catch (ApiException | UnreachableException _) {
-      // The change has been made. Managers of an earlier version do not have this request.
+      // The change has been made, so a failed check must not fail the command.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

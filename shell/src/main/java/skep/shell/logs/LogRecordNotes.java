@@ -38,10 +38,7 @@ final class LogRecordNotes {
   }
 
   /// Prints the notes that are new.
-  ///
-  /// @param isComplete whether the whole log was read. A leader that keeps logs has then said where
-  ///   they begin
-  void print(boolean isComplete) {
+  void print() {
     begins.forEach((text, time) -> {
       if (since.isBefore(time)) {
         var local = LOCAL.format(time.atZone(context.pacer().zone()));
@@ -49,9 +46,6 @@ final class LogRecordNotes {
       }
     });
     notes.forEach(this::say);
-    if (isComplete && begins.isEmpty()) {
-      say("the swarm's leader runs an earlier skep, so logs of removed tasks are missing");
-    }
   }
 
   private void say(String note) {

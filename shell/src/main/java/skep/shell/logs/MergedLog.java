@@ -46,7 +46,6 @@ public final class MergedLog {
   private final Lines lines;
   private final TreeMap<String, String> missing = new TreeMap<>();
   private final LogRecordNotes notes;
-  private boolean isComplete;
   private Optional<Instant> last = Optional.empty();
 
   /// The [sources][#source] whose last line is not ended yet.
@@ -63,7 +62,7 @@ public final class MergedLog {
     }
 
     /// What a followed log keeps up with: `service:NAME`, `stack:NAME` and ids. Empty: what the
-    /// request names. Leaders of earlier versions ignore it.
+    /// request names.
     default List<String> followed() {
       return List.of();
     }
@@ -148,7 +147,6 @@ public final class MergedLog {
         if (line.isPresent()) {
           var read = ModelJson.read(LogLine.class, line.get());
           if (read.stream().equals(LogLine.END)) {
-            isComplete = true;
             return Optional.empty();
           }
           show(line.get(), read);
@@ -225,7 +223,7 @@ public final class MergedLog {
       notes.add(line);
       if (arguments.isOn("--follow")) {
         lines.endLine();
-        notes.print(false);
+        notes.print();
       }
       return;
     }
@@ -255,7 +253,7 @@ public final class MergedLog {
   private Exit footer() {
     lines.endLine();
     if (!context.console().out().checkError()) {
-      notes.print(isComplete && !lines.saved().isEmpty());
+      notes.print();
     }
     if (missing.isEmpty()) {
       return Exit.OK;

@@ -10,11 +10,11 @@ import skep.shell.command.CommandContext;
 public final class SavedLogClient {
   private SavedLogClient() {}
 
-  /// Empty if the leader is too old, or refuses.
+  /// Empty if the leader refuses.
   public static List<SavedLogs> of(CommandContext context, String name) {
     try {
       return name.matches("\\w[\\w.-]*")
-          ? context.get(ServicesApi.savedLogs(List.of(name)).ifFound()).orElse(List.of())
+          ? context.get(ServicesApi.savedLogs(List.of(name)))
           : List.of();
     } catch (ApiException _) {
       return List.of();

@@ -79,7 +79,7 @@ public final class DownCommand {
   }
 
   /// Checks with dry runs that a deployer may perform the whole removal, before any part is
-  /// announced or performed. Every version of skep that has users supports these dry runs.
+  /// announced or performed.
   ///
   /// @param staying as for [#remove]
   /// @param deleted as for [#remove]
@@ -127,8 +127,6 @@ public final class DownCommand {
             .toList();
     var leaving = services.stream().map(Service::name).toList();
     KeptChanges.warnOfLoss(context, services);
-    StopTimeout.of(arguments, STOP_TIMEOUT.name())
-        .ifPresent(timeout -> timeout.warnOfOldNodes(context, services, service -> service));
     if (!leaving.isEmpty()) {
       confirm(context, arguments, project, staying.isEmpty() ? name : String.join(", ", leaving));
     }

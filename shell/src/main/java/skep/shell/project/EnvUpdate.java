@@ -2,13 +2,13 @@ package skep.shell.project;
 
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.up.VariableUpdate;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.stack.StackDeploy;
+import skep.shell.stack.StackWait;
 import skep.shell.stack.WaitGoal;
 import skep.shell.terminal.LiveTable;
 
@@ -46,12 +46,11 @@ record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
           live ->
               LiveTable.conclude(
                   live.console(),
-                  StackDeploy.await(
+                  StackWait.await(
                       live,
                       UpRun.withTimeout(arguments, arguments.duration("--timeout")),
-                      sent.specs(),
+                      stack,
                       sent.changes(),
-                      new TreeMap<>(),
                       !arguments.has("--timeout"),
                       WaitGoal.verdict()),
                   stack + " was updated"));

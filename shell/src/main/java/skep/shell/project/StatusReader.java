@@ -38,7 +38,6 @@ import skep.watch.SwarmView;
 /// Reads the input of [ProjectCheck] once. One project takes one round trip; all projects take a
 /// second one for their revisions.
 final class StatusReader {
-  private static final int NOT_FOUND = 404;
 
   private final CommandContext context;
 
@@ -165,10 +164,7 @@ final class StatusReader {
     try {
       return Optional.of(context.get(read));
     } catch (ApiException e) {
-      boolean isOlder = e.status() == NOT_FOUND && e.kind().isEmpty();
-      unread.put(
-          topic,
-          isOlder ? "the managers need a newer skep to report this" : ApiException.reason(e));
+      unread.put(topic, ApiException.reason(e));
       return Optional.empty();
     }
   }

@@ -32,9 +32,8 @@ import skep.shell.command.ReleaseReport;
 import skep.shell.ingress.ClientAddressWarnings;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.service.InPlacePorts;
-import skep.shell.stack.StackDeploy;
+import skep.shell.stack.StackWait;
 import skep.shell.stack.WaitGoal;
-import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;
 import skep.text.Value;
 
@@ -134,12 +133,9 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     return result.map(goal).orElseGet(() -> endDryRun(plans.getLast()));
   }
 
-  /// Handles `--ignore-clusters` for the accepted deployment, and prints warnings about firewalls,
-  /// databases and client addresses.
+  /// Prints warnings about firewalls, databases and client addresses for the accepted deployment.
   private void afterAccepted(CommandContext snapshotContext, UpResult result) {
     var specs = result.specs();
-    ClusterWaits.ofServices(context.api(), specs.services().keySet())
-        .ignoreIfAsked(flags.arguments(), result.changes());
     FirewallWarnings.print(snapshotContext, specs.services().keySet());
     var oldSpecs = result.plan().changes().deployed().stream().map(Service::spec).toList();
     DatabaseWarnings.after(snapshotContext, SpecJson.read(specs).values(), oldSpecs);
@@ -198,12 +194,11 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
       awaitPorts(result);
     }
     var exit =
-        StackDeploy.await(
+        StackWait.await(
             context,
             arguments,
-            result.specs(),
+            result.specs().stack(),
             result.changes(),
-            result.restarted(),
             flags.timeout().isEmpty(),
             goal);
     if (exit == Exit.OK) {

@@ -24,6 +24,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
+import skep.model.SkepVersion;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -79,7 +80,8 @@ public final class RehearseCommand {
     var copy = copy(context.api());
     if (copy.header().managerLevel() != Feature.LEVEL) {
       context.warn(
-          "warning: the leader has another version of skep, whose scheduler may decide otherwise");
+          "warning: the leader runs skep %s and this is skep %s, whose scheduler may decide otherwise"
+              .formatted(SkepVersion.ofLevel(copy.header().managerLevel()), SkepVersion.CURRENT));
     }
     boolean hasPairs = !isNamed && (scopes.isEmpty() || scopes.contains("pairs"));
     if (hasPairs && copy.state().nodes().size() > MANY_NODES && context.console().isTerminal()) {

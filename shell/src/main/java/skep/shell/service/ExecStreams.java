@@ -13,9 +13,7 @@ import skep.shell.terminal.Console;
 import skep.shell.terminal.Terminals;
 
 /// Whether the command of `exec` or `run` gets the input and a terminal.
-///
-/// @param isDefault whether no flag has chosen this
-record ExecStreams(boolean hasInput, boolean isTty, boolean isDefault) {
+record ExecStreams(boolean hasInput, boolean isTty) {
   static final Option INTERACTIVE =
       flag("--interactive", "-i", "Send standard input to the command");
   static final Option NO_TTY = flag("--no-tty", "-T", "Send standard input, without a terminal");
@@ -40,7 +38,7 @@ record ExecStreams(boolean hasInput, boolean isTty, boolean isDefault) {
   static ExecStreams of(Arguments arguments, boolean isTerminal, boolean ownsTerminal) {
     if (Stream.of(INTERACTIVE, NO_TTY, TTY).map(Option::name).noneMatch(arguments::has)) {
       boolean isShell = ownsTerminal && ServiceExec.command(arguments.positionals()).size() == 1;
-      return new ExecStreams(isShell, isShell, true);
+      return new ExecStreams(isShell, isShell);
     }
     boolean isTty = arguments.isOn(TTY.name());
     if (isTty && arguments.isOn(NO_TTY.name())) {
@@ -52,7 +50,7 @@ record ExecStreams(boolean hasInput, boolean isTty, boolean isDefault) {
       throw UserError.usage(
           "the input device is not a TTY", "leave out --tty, or run it in a terminal");
     }
-    return new ExecStreams(hasInput, isTty, false);
+    return new ExecStreams(hasInput, isTty);
   }
 
   /// Runs the command, and warns once if input is waiting that the command does not get. It checks

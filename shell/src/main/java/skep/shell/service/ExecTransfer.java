@@ -21,8 +21,8 @@ import skep.shell.command.CommandContext;
 import skep.shell.service.ServiceExec.ExecInput;
 import skep.shell.terminal.RawTerminal;
 
-/// A command's bytes over a transfer. Each method returns empty if the swarm cannot do that, as
-/// with nodes or managers of older versions; nothing has been started or printed then.
+/// A command's bytes over a transfer. Each method returns empty if the node does not take the
+/// transfer or has not held the output; nothing has been started or printed then.
 final class ExecTransfer {
   private ExecTransfer() {}
 
@@ -87,7 +87,7 @@ final class ExecTransfer {
       if (e.kind().filter("FORBIDDEN"::equals).isPresent()) {
         throw e;
       }
-      // If the cause is not a version, the other way is refused too, and reports it.
+      // The request through the leader either works, or reports the cause.
       return Optional.empty();
     }
   }

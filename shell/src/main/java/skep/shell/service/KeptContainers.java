@@ -218,8 +218,7 @@ public record KeptContainers(CommandContext context) {
         .toList();
   }
 
-  /// The node of the tasks, unless the swarm knows that it cannot be asked: it is Down, or it or a
-  /// manager has an earlier skep. A project must be able to leave such a node.
+  /// The node of the tasks, unless it is Down. A project must be able to leave such a node.
   private Optional<Node> reportingNode(List<Task> tasks) {
     var id = tasks.stream().flatMap(task -> task.nodeId().stream()).findFirst();
     var nodes = id.isEmpty() ? List.<Node>of() : context.get(NodesApi.list());

@@ -12,11 +12,9 @@ import skep.client.RevisionInfo;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.RevisionsApi;
-import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.compose.SpecDifference;
 import skep.core.deployments.VisitorTerms;
-import skep.model.DeployHold;
 import skep.model.Deployment;
 import skep.model.ReleaseState;
 import skep.model.Service;
@@ -174,7 +172,7 @@ public record RevisionCommands(String noun) {
               .formatted(name));
       return unchanged(context, arguments, revisions);
     }
-    long number = arguments.count(TO.name()).orElseGet(() -> lastGood(context, name, revisions));
+    long number = arguments.count(TO.name()).orElseGet(() -> lastGood(name, revisions));
     boolean isRelease = noun.equals("stack");
     var word = arguments.command().path().contains(noun) ? versionWord(context) : "release";
     var heading =
@@ -274,20 +272,16 @@ public record RevisionCommands(String noun) {
     return all.stream().anyMatch(it -> it.number() == revision.rollbackTo() && it.hasSucceeded());
   }
 
-  private static long lastGood(CommandContext context, String stack, List<RevisionInfo> revisions) {
+  private static long lastGood(String stack, List<RevisionInfo> revisions) {
     if (revisions.size() < 2) {
       throw new UserError(
           Exit.FAILED,
           "project %s has no earlier release".formatted(stack),
           "deploy an earlier version of the project's files instead");
     }
-    var target =
-        revisions.getLast().release().isPresent()
-            ? revisions.stream()
-                .filter(it -> it.release().filter(ReleaseState::isRollbackTarget).isPresent())
-                .findFirst()
-            : byVerdicts(context, stack, revisions);
-    return target
+    return revisions.stream()
+        .filter(it -> it.release().filter(ReleaseState::isRollbackTarget).isPresent())
+        .findFirst()
         .map(RevisionInfo::number)
         .orElseThrow(() ->
             new UserError(
@@ -295,20 +289,6 @@ public record RevisionCommands(String noun) {
                 "project %s has no other release that has succeeded; nothing was changed"
                     .formatted(stack),
                 "see `skep releases -p %s`, and choose a release with --to".formatted(stack)));
-  }
-
-  /// For managers of earlier versions. Before verdicts were kept, a hold named what serves.
-  private static Optional<RevisionInfo> byVerdicts(
-      CommandContext context, String stack, List<RevisionInfo> revisions) {
-    long newest =
-        context.get(ServicesApi.ofStack(stack)).stream()
-            .flatMap(service -> service.rollout().hold().stream())
-            .filter(hold -> hold.serving().isPresent())
-            .map(DeployHold::stackRevision)
-            .reduce(revisions.getLast().number() - 1, Math::min);
-    return revisions.reversed().stream()
-        .filter(revision -> revision.number() <= newest && revision.hasSucceeded())
-        .findFirst();
   }
 
   /// Says what a plain rollback has returned.

@@ -22,7 +22,6 @@ import skep.model.Service;
 import skep.model.Task.TaskState;
 import skep.project.image.ImageResolver;
 import skep.project.rollout.AwaitedService;
-import skep.project.stack.AddressFamilies;
 import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
@@ -246,7 +245,7 @@ public final class ServiceCommands {
     if (!ports.isEmpty()) {
       DatabaseWarnings.before(context, List.of(SpecJson.read(spec)));
     }
-    return AddressFamilies.fitted(context, spec);
+    return spec;
   }
 
   /// Networks of a service by their names, as people add and remove them; the spec has their ids.

@@ -120,7 +120,7 @@ public final class ServiceExec {
     return exit.orElseGet(() -> runThroughLeader(context, task.id(), spec));
   }
 
-  /// Slow, but every version can do it.
+  /// The slower way, for a task whose node has not taken the transfer.
   private static Exit runThroughLeader(CommandContext context, String taskId, ExecSpec spec) {
     var id = context.send(TasksApi.createExec(taskId, spec)).id();
     return new ServiceExec(context, taskId, id).attach(spec.isTty(), spec.hasInput());

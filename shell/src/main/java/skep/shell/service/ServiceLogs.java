@@ -130,18 +130,6 @@ public final class ServiceLogs implements MergedLog.Lines {
           return print(context, arguments, left);
         }
       }
-      // Only a leader that reads one service at a time refuses names.
-      if (e.status() == NOT_FOUND && sources.size() == 1 && !logs.followed().isEmpty()) {
-        var one = sources.getFirst();
-        var byId = new LogSource(one.path(), one.id(), one.saved(), one.id(), one.widest());
-        return print(context, arguments, List.of(byId));
-      }
-      if (e.status() == NOT_FOUND && !logs.isOfOne()) {
-        throw new UserError(
-            Exit.FAILED,
-            "the swarm's leader runs an earlier skep, which reads one service at a time",
-            "name one service and leave out " + PATTERN);
-      }
       throw e;
     }
   }

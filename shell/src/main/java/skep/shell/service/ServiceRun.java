@@ -29,7 +29,6 @@ import skep.common.Wait;
 import skep.core.access.RunOutput;
 import skep.core.images.HostPins;
 import skep.model.ComposeOrder;
-import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -41,7 +40,6 @@ import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.project.image.RegistryAuth;
-import skep.project.stack.AddressFamilies;
 import skep.project.stack.SpecJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -145,19 +143,10 @@ public final class ServiceRun {
     boolean hasInput = streams.hasInput();
     boolean isTty = streams.isTty();
     var limit = ConvergenceWait.timeout(arguments);
-    var older = hasInput || isTty ? nodesWithoutInput(context) : List.<Node>of();
-    if (older.isEmpty()) {
+    if (!(hasInput || isTty) || !hasSimulatedNode(context)) {
       return attached(context, spec, limit, hasInput, isTty, false);
     }
-    if (!older.stream().allMatch(ServiceRun::isSimulated)) {
-      if (streams.isDefault()) {
-        // Older nodes skip the entrypoint to provide a terminal, and the user asked for none.
-        return attached(context, spec, limit, false, false, false);
-      }
-      context.warn(
-          "warning: with the skep on %s, -i and -t skip the entrypoint; `skep bootstrap apply` upgrades it"
-              .formatted(older.getFirst().name()));
-    }
+    // The containers of the demo have no process that could take input or a terminal.
     var whole =
         new ArrayList<>(arguments.parsed(ENTRYPOINT.name(), ShellWords::split).orElse(List.of()));
     whole.addAll(command);
@@ -222,15 +211,12 @@ public final class ServiceRun {
         .toList();
   }
 
-  /// The nodes that may get a job, and cannot give its first process input or a terminal.
-  public static List<Node> nodesWithoutInput(CommandContext context) {
-    return activeNodes(context).stream()
-        .filter(node -> node.description().level() < Feature.RUN_INPUT.level() || isSimulated(node))
-        .toList();
+  /// Whether a job may be placed on a node of `skep demo`.
+  public static boolean hasSimulatedNode(CommandContext context) {
+    return activeNodes(context).stream().anyMatch(ServiceRun::isSimulated);
   }
 
-  /// Whether it is a node of `skep demo`.
-  public static boolean isSimulated(Node node) {
+  private static boolean isSimulated(Node node) {
     return node.description().engine().engineVersion().startsWith("embedded-");
   }
 
@@ -285,7 +271,7 @@ public final class ServiceRun {
   }
 
   private static Exit inJob(CommandContext context, Value job, Duration limit, JobUse use) {
-    var id = ServiceWrite.create(context, AddressFamilies.fitted(context, job));
+    var id = ServiceWrite.create(context, job);
     var run = new ServiceRun(context, id);
     try (var _ = context.pacer().onInterrupt(run::remove)) {
       try {
@@ -459,7 +445,7 @@ public final class ServiceRun {
                 }));
   }
 
-  /// For nodes that do not hold the output. The Engine's log replaces bytes that are not UTF-8.
+  /// For a node that has not held the output. The Engine's log replaces bytes that are not UTF-8.
   private Exit printLog(Task started) throws InterruptedException {
     try (var feed = context.api().stream(LogsRequest.ofTask(started.id()).following(List.of()))) {
       boolean hasMore = true;
@@ -472,7 +458,7 @@ public final class ServiceRun {
             throw new UserError(
                 Exit.FAILED,
                 "the command ran, but its binary output is damaged: it was read from the log",
-                "upgrade skep on all nodes, or use `skep run -i`, which carries exact bytes");
+                "use `skep run -i`, which carries exact bytes");
           }
           return exit(task);
         }

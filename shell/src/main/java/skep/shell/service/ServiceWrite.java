@@ -1,6 +1,5 @@
 package skep.shell.service;
 
-import java.util.Optional;
 import skep.client.ServiceCreated.ServiceUpdated;
 import skep.common.ServicesApi;
 import skep.common.SpecUpdate;
@@ -31,30 +30,21 @@ record ServiceWrite(CommandContext context, Service service, SpecUpdate stored) 
   }
 
   AwaitedService update(Value spec) {
-    return awaited(spec, stored.keepingLogin().send(context, spec));
+    return awaited(stored.keepingLogin().send(context, spec));
   }
 
   AwaitedService rollBack() {
-    return awaited(spec(), stored.rollingBack().send(context, spec()));
+    return awaited(stored.rollingBack().send(context, spec()));
   }
 
   String dryRun(Value spec) {
     return stored.dryRun().send(context, spec);
   }
 
-  private AwaitedService awaited(Value spec, String response) {
+  private AwaitedService awaited(String response) {
     var updated = ModelJson.read(ServiceUpdated.class, response.isBlank() ? "{}" : response);
     updated.warnings().forEach(context::warn);
-    boolean isNewVersion =
-        updated
-            .specVersion()
-            .map(written -> !written.equals(service.specVersion()))
-            .orElse(!spec.get("TaskTemplate").equals(spec().get("TaskTemplate")));
-    return new AwaitedService(
-        service.id(),
-        service.name(),
-        isNewVersion,
-        isNewVersion ? updated.specVersion() : Optional.empty(),
-        false);
+    var written = updated.specVersion().filter(version -> !version.equals(service.specVersion()));
+    return new AwaitedService(service.id(), service.name(), written.isPresent(), written);
   }
 }

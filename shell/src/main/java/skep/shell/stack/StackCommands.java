@@ -4,7 +4,6 @@ import static skep.shell.command.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import skep.common.ApiRead;
 import skep.common.Exit;
@@ -17,7 +16,6 @@ import skep.model.ClusterObject;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
 import skep.model.StatusTexts;
-import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
@@ -211,18 +209,10 @@ public final class StackCommands {
     var stack = Stacks.checked(arguments.positional(0));
     context.result().put("Project", Value.of(stack));
     var changes = new RevisionCommands("stack").rollBack(context, arguments);
-    var names = changes.changes().stream().map(each -> each.name()).toList();
-    ClusterWaits.ofServices(context.api(), names).ignoreIfAsked(arguments, changes);
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }
-    var changed =
-        changes.changes().stream()
-            .map(each -> AwaitedService.changed(each.id(), each.name()))
-            .toList();
-    return StackWait.watch(context, changes, () -> changed)
-        .map(watch -> StackWait.run(context, arguments, stack, watch, false, WaitGoal.verdict()))
-        .orElse(Exit.OK);
+    return StackWait.await(context, arguments, stack, changes, false, WaitGoal.verdict());
   }
 
   /// A manager without a leader may not know the newest release.
@@ -272,19 +262,7 @@ public final class StackCommands {
           "`skep changes %s` shows by whom".formatted(stack));
     }
     if (deployment.isRunning()) {
-      var services =
-          deployment.services().stream()
-              .map(each ->
-                  new AwaitedService(
-                      each.id(),
-                      each.name(),
-                      true,
-                      Optional.of(each.specVersion()),
-                      each.isOptional()))
-              .toList();
-      var watch =
-          RolloutWatch.ofDeployment(
-              context.api(), context.pacer(), deployment.id(), () -> services);
+      var watch = RolloutWatch.ofDeployment(context.api(), context.pacer(), deployment.id());
       var exit =
           StackWait.run(
               context, arguments, stack, watch, !arguments.has("--timeout"), WaitGoal.verdict());

@@ -2,23 +2,15 @@ package skep.shell.stack;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
-import skep.common.ServicesApi;
-import skep.common.StacksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
-import skep.core.deployments.Deployments;
 import skep.model.Service;
-import skep.model.Service.ServiceStatus;
 import skep.project.files.BindWarnings;
 import skep.project.image.ImagePins.Resolve;
-import skep.project.rollout.AwaitedService;
 import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
@@ -29,7 +21,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
 import skep.shell.ingress.FirewallWarnings;
 import skep.view.DifferenceText;
-import skep.view.ServiceHealth.ServiceState;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
 /// compares the whole stack with what it has, and changes all services at once or none.
@@ -79,67 +70,8 @@ public final class StackDeploy {
         context, services.stream().filter(it -> changed.contains(it.name())).toList(), List.of());
     return arguments.isOn("--detach")
         ? Exit.OK
-        : await(
-            context, arguments, specs, changes, new TreeMap<>(), false, WaitGoal.tasks(_ -> false));
-  }
-
-  /// Waits for the changed services of the files, and for those that are not settled.
-  ///
-  /// @param more ids by name of further services to wait for
-  /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
-  public static Exit await(
-      CommandContext context,
-      Arguments arguments,
-      StackSpecs specs,
-      StackChanges changes,
-      SortedMap<String, String> more,
-      boolean awaitsStarts,
-      WaitGoal goal) {
-    return StackWait.watch(context, changes, () -> awaited(context, specs, changes, more))
-        .map(watch -> StackWait.run(context, arguments, specs.stack(), watch, awaitsStarts, goal))
-        .orElse(Exit.OK);
-  }
-
-  /// What a leader that keeps deployments would wait for.
-  private static List<AwaitedService> awaited(
-      CommandContext context,
-      StackSpecs specs,
-      StackChanges changes,
-      SortedMap<String, String> more) {
-    var names = specs.services().keySet();
-    var ids = Stacks.changedServices(changes);
-    ids.putAll(more);
-    boolean isKnown =
-        ids.size() >= names.size()
-            && specs.services().values().stream().noneMatch(Stacks::isOneShot);
-    var services =
-        isKnown
-            ? List.<Service>of()
-            : context
-                .get(ServicesApi.withStatus().filtered(StacksApi.filter(specs.stack())))
-                .stream()
-                .filter(service -> names.contains(service.name()))
-                .toList();
-    services.stream()
-        .filter(service -> !isSettled(service))
-        .forEach(service -> ids.put(service.name(), service.id()));
-    var optional =
-        services.stream()
-            .filter(service -> Deployments.isOptional(service, services))
-            .map(Service::name)
-            .toList();
-    return ids.entrySet().stream()
-        .map(each ->
-            AwaitedService.changed(each.getValue(), each.getKey())
-                .withIsOptional(optional.contains(each.getKey())))
-        .toList();
-  }
-
-  private static boolean isSettled(Service service) {
-    var word = service.serviceStatus().map(ServiceStatus::state).orElse("");
-    return Stream.of(ServiceState.values())
-        .anyMatch(
-            state -> state.name().equalsIgnoreCase(word) && Deployments.isSettled(service, state));
+        : StackWait.await(
+            context, arguments, specs.stack(), changes, false, WaitGoal.tasks(_ -> false));
   }
 
   private static StackSpecs specs(CommandContext context, Arguments arguments) {

@@ -13,9 +13,8 @@ import skep.shell.format.Listing;
 /// The maintenance of stacks, for commands that are about something else.
 public record StackMaintenance(List<MaintenanceInfo> all) {
 
-  /// Managers that do not know maintenance have none.
   public static StackMaintenance read(CommandContext context) {
-    return new StackMaintenance(context.get(IngressApi.maintenance().ifFound()).orElse(List.of()));
+    return new StackMaintenance(context.get(IngressApi.maintenance()));
   }
 
   /// Whether the project as a whole is in maintenance.

@@ -6,14 +6,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
-import skep.common.NewerManagers;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.project.stack.StackWrite;
-import skep.project.up.OlderNodes;
 import skep.project.up.StepExecutor;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
@@ -44,13 +42,8 @@ public final class StackRemoval {
             .toList());
   }
 
-  /// @throws UserError if services are to stay, and a manager would remove them too
   public static StackChanges send(
       CommandContext context, String stack, List<String> staying, boolean isDry) {
-    if (!staying.isEmpty() && !OlderNodes.of(context).knowComposeRules()) {
-      throw NewerManagers.tooOld(
-          "removing a part of a stack needs a newer version of skep on the managers");
-    }
     var none = new TreeMap<String, Value>();
     var write =
         staying.isEmpty()

@@ -11,13 +11,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
@@ -26,7 +24,6 @@ import skep.model.Deployment.ServiceRollout;
 import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.project.volume.VolumeClient;
@@ -100,24 +97,21 @@ public final class StackWait {
     this.text = new RolloutText(context, new ProgressScreen(context.console(), true));
   }
 
-  /// The watch for a response of the leader; empty if there is nothing to wait for.
+  /// Waits for the deployment that the leader has begun with `changes`, if it has begun one.
   ///
-  /// @param services what to wait for where the leader keeps no deployments
-  static Optional<RolloutWatch> watch(
-      CommandContext context, StackChanges changes, Supplier<List<AwaitedService>> services) {
-    if (changes.deployment().isPresent()) {
-      return changes
-          .deployment()
-          .map(id -> RolloutWatch.ofDeployment(context.api(), context.pacer(), id, services));
-    }
-    var awaited = changes.isSettled() ? List.<AwaitedService>of() : services.get();
-    if (awaited.isEmpty() && !changes.isSettled()) {
-      new ReleaseReport(context).settled(changes);
-    }
-    return awaited.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            RolloutWatch.ofServices(context.api(), context.pacer(), awaited, RolloutGoal.VERSION));
+  /// @param awaitsStarts whether slow starts extend the timeout, see [StartDeadline]
+  public static Exit await(
+      CommandContext context,
+      Arguments arguments,
+      String stack,
+      StackChanges changes,
+      boolean awaitsStarts,
+      WaitGoal goal) {
+    return changes
+        .deployment()
+        .map(id -> RolloutWatch.ofDeployment(context.api(), context.pacer(), id))
+        .map(watch -> run(context, arguments, stack, watch, awaitsStarts, goal))
+        .orElse(Exit.OK);
   }
 
   /// Waits for the verdict, and closes `watch`.

@@ -19,7 +19,7 @@ import skep.view.TaskHealth;
 /// again whenever the download of an image advances. A crash loop gains nothing: each slot renews
 /// the time for one start and a few downloads, and tasks that start too late do not count.
 final class StartDeadline {
-  /// Time for a node to report that the timeout has passed. Earlier versions never do.
+  /// Time for a node to report that the timeout has passed.
   private static final Duration REPORT_MARGIN = Duration.ofMinutes(1);
 
   /// A download that always fails near its end must not extend the wait for ever.

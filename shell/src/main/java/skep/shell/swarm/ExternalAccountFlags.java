@@ -4,10 +4,7 @@ import static skep.shell.command.Command.Option.value;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import skep.common.Exit;
-import skep.common.ManagersApi;
 import skep.common.UserError;
-import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.ModelJson;
 import skep.shell.command.Arguments;
@@ -51,19 +48,5 @@ final class ExternalAccountFlags {
           KEY_FLAG + ": no such file", "name a file that contains the key, or '-' to type it");
     }
     return SwarmTrustCommands.file(arguments, KEY_FLAG).strip();
-  }
-
-  /// An older leader ignores the unknown field and reports success.
-  static void verify(CommandContext context, Arguments arguments) {
-    if (!arguments.has(KEY_FLAG)) {
-      return;
-    }
-    var acme = context.get(ManagersApi.swarm()).spec().acme();
-    if (acme.flatMap(AcmeConfig::externalAccount).isEmpty()) {
-      throw new UserError(
-          Exit.FAILED,
-          "the external account binding was not stored: the leader runs an older version of skep",
-          "upgrade the managers, then run this again");
-    }
   }
 }

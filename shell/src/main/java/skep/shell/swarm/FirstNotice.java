@@ -52,7 +52,7 @@ final class FirstNotice {
     if (waiting.filter(count -> count > 0).isPresent()) {
       return false;
     }
-    // Earlier versions do not report the count.
+    // The count is absent if somebody has removed the webhook meanwhile.
     context.line(waiting.isPresent() ? "The webhook has received its first notice." : NOT_AWAITED);
     return true;
   }

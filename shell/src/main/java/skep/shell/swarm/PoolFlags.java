@@ -4,13 +4,9 @@ import static skep.shell.command.Command.Option.many;
 import static skep.shell.command.Command.Option.value;
 
 import java.util.Optional;
-import skep.common.Exit;
-import skep.common.ManagersApi;
 import skep.common.SpecUpdate;
-import skep.common.UserError;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
-import skep.shell.command.CommandContext;
 
 /// The flags of `swarm update` that change the address pool.
 final class PoolFlags {
@@ -28,22 +24,6 @@ final class PoolFlags {
     return update.withAddressPool(
         arguments.has(RANGES_FLAG) ? Optional.of(ranges(arguments)) : Optional.empty(),
         arguments.count(SIZE_FLAG));
-  }
-
-  /// @throws UserError when the leader has ignored the flags, as earlier versions do
-  static void verify(CommandContext context, Arguments arguments) {
-    if (!arguments.has(RANGES_FLAG) && !arguments.has(SIZE_FLAG)) {
-      return;
-    }
-    var swarm = context.get(ManagersApi.swarm());
-    if ((arguments.has(RANGES_FLAG)
-            && !String.join(",", swarm.addressPool()).equals(ranges(arguments)))
-        || arguments.count(SIZE_FLAG).filter(size -> size != swarm.subnetSize()).isPresent()) {
-      throw new UserError(
-          Exit.FAILED,
-          "the address pool is unchanged: the leader has an earlier version of skep",
-          "upgrade the managers with `skep bootstrap apply`, then run this again");
-    }
   }
 
   private static String ranges(Arguments arguments) {

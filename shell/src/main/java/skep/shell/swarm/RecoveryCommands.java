@@ -63,12 +63,6 @@ public final class RecoveryCommands {
     context.console().out().print(table(survey));
     refuse(survey, arguments.text("--from"));
     var address = arguments.parsed("--advertise-addr", text -> text);
-    if (address.isPresent() && survey.level() == 0) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "this daemon is too old for --advertise-addr",
-          "upgrade skep on its host, and run this again");
-    }
     var self = survey.row(survey.self()).orElseThrow();
     context.line("");
     context.console().out().print(effects(survey, self));

@@ -6,12 +6,9 @@ import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupStarted;
 import skep.common.BackupsApi;
 import skep.common.Exit;
-import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.BackupResult;
-import skep.model.Feature;
-import skep.model.Node;
 import skep.model.VolumeBackup;
 import skep.shell.command.CommandContext;
 import skep.shell.volume.BackupFlags;
@@ -46,7 +43,6 @@ record RepositoryPlan(CommandContext context) {
       // It marks the snapshots as dumps.
       options.put("command", "skep swarm backup");
     }
-    requireManagers();
     var request = BackupRequest.of(options, "");
     if (options.containsKey("schedule")) {
       context.send(BackupsApi.storePlan(VolumeBackup.OF_SWARM, request));
@@ -61,7 +57,6 @@ record RepositoryPlan(CommandContext context) {
   }
 
   Exit resumeRetention() {
-    requireManagers();
     context.send(BackupsApi.resumeRetention(VolumeBackup.OF_SWARM));
     context.line("retention of the swarm's backups resumes with the next scheduled one");
     return Exit.OK;
@@ -69,24 +64,6 @@ record RepositoryPlan(CommandContext context) {
 
   private VolumeBackup stored() {
     return context.get(BackupsApi.get(VolumeBackup.OF_SWARM));
-  }
-
-  /// An older leader would only say that there is no such volume.
-  private void requireManagers() {
-    var older =
-        context.get(NodesApi.list()).stream()
-            .filter(Node::isManagerOrToBe)
-            .filter(node -> node.description().level() < Feature.STATE_BACKUPS.level())
-            .map(Node::name)
-            .sorted()
-            .toList();
-    if (!older.isEmpty()) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "%s needs a newer version of skep on %s"
-              .formatted(Feature.STATE_BACKUPS.name(), String.join(", ", older)),
-          "upgrade with `skep bootstrap apply`, or name a FILE");
-    }
   }
 
   private Exit await(BackupStarted started) {

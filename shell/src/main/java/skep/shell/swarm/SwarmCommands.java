@@ -60,9 +60,6 @@ public final class SwarmCommands {
 
   private static final Value DEFAULT_SPEC = Value.noFields().with("Name", "default");
 
-  /// How a daemon up to version 0.8.0 says that its own agent did not reach its own manager.
-  private static final String NOT_JOINED = "Timeout was reached before node joined.";
-
   private static final int NOTE_AFTER_SECONDS = 20;
 
   private SwarmCommands() {}
@@ -210,8 +207,7 @@ public final class SwarmCommands {
             "name an address of this host, as in: skep swarm init --advertise-addr 192.0.2.11;"
                 + " behind NAT, add --listen-addr with the private address");
       }
-      if (message.equals(Founding.UNCONNECTED)
-          || (message.startsWith(NOT_JOINED) && !arguments.isOn("--force-new-cluster"))) {
+      if (message.equals(Founding.UNCONNECTED)) {
         throw new UserError(
             Exit.FAILED, Founding.UNCONNECTED, "see the host's load and the daemon's log");
       }

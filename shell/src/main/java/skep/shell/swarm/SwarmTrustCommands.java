@@ -270,8 +270,6 @@ public final class SwarmTrustCommands {
       spec = spec.with("SkepWebhook", webhook);
     }
     PoolFlags.addTo(swarm, arguments).send(context, spec);
-    PoolFlags.verify(context, arguments);
-    ExternalAccountFlags.verify(context, arguments);
     context.line("Swarm updated.");
     if (arguments.has(SOCKET_ACCESS)) {
       reportRunning(context, before.servicesMay().wire(), arguments);

@@ -86,11 +86,7 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
   /// Says where the history begins, unless it covers the time that was asked for.
   private void reportStart(ChangeHistory history, Instant since) {
     if (history.changesSince().isEmpty()) {
-      context.warn(
-          history.waitsFor().isEmpty()
-              ? "The history is empty. It begins with the next change."
-              : "Nothing is recorded until %s has a newer version of skep: `skep bootstrap apply`."
-                  .formatted(String.join(", ", history.waitsFor())));
+      context.warn("The history is empty. It begins with the next change.");
       return;
     }
     var changes = history.changesSince().get();

@@ -35,7 +35,6 @@ import skep.common.ImagesApi;
 import skep.common.IngressApi;
 import skep.common.ManagersApi;
 import skep.common.NetworksApi;
-import skep.common.NewerManagers;
 import skep.common.NodesApi;
 import skep.common.SwarmViews;
 import skep.common.SystemApi;
@@ -62,7 +61,6 @@ import skep.shell.system.Finding.Grade;
 import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
 import skep.view.NetworkWarnings;
-import skep.view.ProblemKind;
 import skep.view.ServiceHealth;
 import skep.watch.ProblemList;
 import skep.watch.SwarmReports;
@@ -80,7 +78,6 @@ final class DoctorCommand {
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
   private boolean isSimulated;
-  private boolean isManager;
   private Optional<SwarmStatus> checkedStatus = Optional.empty();
   private Instant statusTime = Instant.EPOCH;
   private List<Node> listedNodes = List.of();
@@ -160,7 +157,6 @@ final class DoctorCommand {
     var info = context.get(SystemApi.info());
     name = info.name();
     isSimulated = info.serverVersion().startsWith("embedded");
-    isManager = info.swarm().filter(SwarmInfo::controlAvailable).isPresent();
     findings.add(SwarmFindings.membership(info));
     return info.swarm().filter(SwarmInfo::isActive).isPresent();
   }
@@ -224,8 +220,7 @@ final class DoctorCommand {
                     .get(SystemApi.info().json())
                     .at("Swarm.Cluster.Spec.SkepEncryptPorts")
                     .isTrue(),
-                context.get(NodesApi.list()),
-                checkedStatus.filter(SwarmFindings::listsProblems).isPresent()));
+                context.get(NodesApi.list())));
     boolean isLimited = isLimited();
     if (!isLimited && exit == Exit.OK) {
       check(DoctorCheck.IMAGES, this::registryLogins);
@@ -291,22 +286,7 @@ final class DoctorCommand {
     try {
       findings.addAll(test.get());
     } catch (ApiException e) {
-      var why =
-          NewerManagers.isUnknownRoute(e)
-              ? "the managers' skep is too old for this check"
-              : ApiException.reason(e);
-      notChecked(check, why);
-      // An earlier daemon does not report this in its status.
-      boolean isListed =
-          checkedStatus.stream()
-              .flatMap(it -> it.problems().stream())
-              .anyMatch(it ->
-                  ProblemKind.of(it.kind()) == ProblemKind.MANAGER_UNUSABLE
-                      && it.name().equals(name));
-      if (isManager && !isListed && e.kind().filter("NOT_A_MANAGER"::equals).isPresent()) {
-        var found = name + " cannot run commands: the leader treats it as a worker";
-        addOnce(SwarmFindings.unusableManager(name, found));
-      }
+      notChecked(check, ApiException.reason(e));
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
     }
@@ -332,7 +312,7 @@ final class DoctorCommand {
             SwarmFindings.of(swarm.problemList(swarm.asOf())),
             DatabaseWarnings.read(context, stored.stream().map(Service::spec).toList()).stream()
                 .map(port -> Finding.note(DoctorCheck.INGRESS, port.text(), port.advice())),
-            ClientAddressWarnings.ofGateways(stored, tasks, nodes).stream()
+            ClientAddressWarnings.ofGateways(stored, tasks).stream()
                 .map(warning -> Finding.note(DoctorCheck.CLIENTS, warning.text(), warning.fix())))
         .flatMap(found -> found)
         .toList();

@@ -69,27 +69,11 @@ public final class SwarmFindings {
                   DoctorCheck.QUORUM, found, QuorumText.waysOut(quorum, status.distantLeader()));
           case String _ -> Finding.fail(DoctorCheck.QUORUM, status.state(), "skep swarm status");
         });
-    // For earlier clients, the warnings repeat the text of each problem.
+    // The warnings repeat the text of each problem.
     var notes = new ArrayList<>(status.warnings());
     status.problems().forEach(problem -> notes.remove(problem.text()));
-    for (var manager : status.managers()) {
-      if (manager.problem().isPresent() && !listsProblems(status)) {
-        notes.remove(manager.problem().get());
-        findings.add(unusableManager(manager.name(), manager.problem().get()));
-      }
-    }
     notes.forEach(text -> findings.add(Finding.note(DoctorCheck.MANAGERS, text, "")));
     return findings;
-  }
-
-  /// Whether the daemon reports problems. Earlier daemons do not, and only for those does this
-  /// class itself report a failing manager, manager's clock or tunnel.
-  static boolean listsProblems(SwarmStatus status) {
-    return status.health().isPresent();
-  }
-
-  static Finding unusableManager(String name, String found) {
-    return Finding.fail(DoctorCheck.MANAGERS, found, QuorumText.unusableManagerFix(name));
   }
 
   /// @param here this machine's clock during the request for `status`
@@ -107,8 +91,8 @@ public final class SwarmFindings {
               skew -> clock(DoctorCheck.CLOCKS, manager.name(), skew).ifPresent(findings::add),
               () -> unmeasured.add(manager.name()));
     }
-    boolean hasListedSkew =
-        listsProblems(status) && findings.removeIf(it -> it.grade() == Finding.Grade.FAIL);
+    // The list of problems has the managers whose clocks are far off.
+    boolean hasListedSkew = findings.removeIf(it -> it.grade() == Finding.Grade.FAIL);
     for (var node : nodes.stream().filter(node -> !isAmongManagers(node, status)).toList()) {
       Optional.ofNullable(probed.get(node.id()))
           .ifPresentOrElse(
@@ -218,25 +202,18 @@ public final class SwarmFindings {
     return findings;
   }
 
+  /// Returns no row for a node without a tunnel, because the list of problems has that.
+  ///
   /// @param isEncrypted whether the swarm encrypts connections to published ports between nodes
-  /// @param isListed whether the list of problems has the nodes without a tunnel
-  public static List<Finding> tunnels(boolean isEncrypted, List<Node> nodes, boolean isListed) {
-    var findings = new ArrayList<Finding>();
-    for (var node : nodes) {
-
-      boolean isReady = node.status().state() == NodeState.READY;
-      if (isEncrypted && isReady && !node.description().hasPortTunnel()) {
-        findings.add(
-            Finding.fail(
-                DoctorCheck.TUNNELS,
-                node.name() + " " + NodeHealth.tunnelProblem(node),
-                "on %s: the daemon's log says more".formatted(node.name())));
-      }
-    }
-    return isEncrypted && findings.isEmpty()
+  public static List<Finding> tunnels(boolean isEncrypted, List<Node> nodes) {
+    boolean hasAllTunnels =
+        nodes.stream()
+            .filter(node -> node.status().state() == NodeState.READY)
+            .allMatch(node -> node.description().hasPortTunnel());
+    return isEncrypted && hasAllTunnels
         ? List.of(
             Finding.ok(DoctorCheck.TUNNELS, "published ports are encrypted between all nodes"))
-        : isListed ? List.of() : findings;
+        : List.of();
   }
 
   /// @param tasks whose containers have the Docker Engine's own socket

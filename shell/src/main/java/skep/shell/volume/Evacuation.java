@@ -31,7 +31,6 @@ public record Evacuation(CommandContext context, String nodeId, String target, L
     var planned = new TreeSet<String>();
     for (var volume : client.all()) {
       if (isHere(volume) && !planned.contains(volume.name())) {
-        client.requireMoves();
         moves.add(context.get(MovesApi.planMove(volume.name(), order())));
         planned.addAll(moves.getLast().volumes().keySet());
       }

@@ -72,7 +72,7 @@ final class MoveCommands {
   }
 
   private static Exit runMove(CommandContext context, Arguments arguments) {
-    check(context, arguments);
+    check(arguments);
     var client = new VolumeClient(context);
     var volume = client.get(arguments.positional(0));
     var name = volume.name();
@@ -106,7 +106,7 @@ final class MoveCommands {
   }
 
   private static Exit runPromote(CommandContext context, Arguments arguments) {
-    check(context, arguments);
+    check(arguments);
     var volume = new VolumeClient(context).get(arguments.positional(0));
     if (arguments.has("--copy")) {
       return goBack(context, arguments, volume);
@@ -181,13 +181,12 @@ final class MoveCommands {
     return finish(context, arguments, context.send(install));
   }
 
-  private static void check(CommandContext context, Arguments arguments) {
+  private static void check(Arguments arguments) {
     if (arguments.has("--format") && !arguments.text("--format").equals("json")) {
       throw UserError.usage(
           "unknown format \"%s\"".formatted(arguments.text("--format")), "use --format json");
     }
     var _ = arguments.duration("--timeout");
-    new VolumeClient(context).requireMoves();
   }
 
   private static Exit finish(CommandContext context, Arguments arguments, VolumeMove begun) {

@@ -29,7 +29,7 @@ final class OldCopiesCommand {
         .flags(OutputFlags.FORMAT)
         .examples("skep volume old-copies", "skep volume old-copies pgdata")
         .reads()
-        .runs(VolumeCommands.supported(OldCopiesCommand::run));
+        .runs(OldCopiesCommand::run);
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {

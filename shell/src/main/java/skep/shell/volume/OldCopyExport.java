@@ -10,7 +10,6 @@ import skep.client.VolumeBackups.ExportSpec;
 import skep.common.Exit;
 import skep.common.NodesApi;
 import skep.common.UserError;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.VolumeBackup.BackupSource;
@@ -67,17 +66,14 @@ record OldCopyExport(CommandContext context, Arguments arguments) {
     long pause = BackupFlags.read(new TreeMap<>(), BackupOptions::maxPause).toMillis();
     for (var copy : volume.replaced()) {
       if (copy.id().equals(reference)) {
-        // An older node would ignore the name, and send the current data.
-        return new ExportSpec(
-            source(copy.nodeId(), copy.volumes(), Feature.DIVERGED_DATA), pause, "", copy.id());
+        return new ExportSpec(source(copy.nodeId(), copy.volumes()), pause, "", copy.id());
       }
     }
     for (var copy : volume.copies()) {
       if (List.of(copy.node(), copy.nodeId()).contains(reference)
           && copy.role() != CopyRole.HOME
           && copy.exists()) {
-        return new ExportSpec(
-            source(copy.nodeId(), List.of(volume.name()), Feature.VOLUME_BACKUPS), pause, "", "");
+        return new ExportSpec(source(copy.nodeId(), List.of(volume.name())), pause, "", "");
       }
     }
     var ids =
@@ -98,19 +94,13 @@ record OldCopyExport(CommandContext context, Arguments arguments) {
         "see `skep volume inspect --pretty %s`".formatted(volume.name()));
   }
 
-  private BackupSource source(String nodeId, List<String> volumes, Feature needed) {
+  private BackupSource source(String nodeId, List<String> volumes) {
     var node = context.get(NodesApi.get(nodeId));
     if (node.status().state() != NodeState.READY) {
       throw new UserError(
           Exit.CONFLICT,
           "node %s is %s".formatted(node.name(), node.status().state().wire()),
           "try again when it is back");
-    }
-    if (node.description().level() < needed.level()) {
-      throw new UserError(
-          Exit.CONFLICT,
-          "node %s needs a newer version of skep".formatted(node.name()),
-          "`skep bootstrap apply` upgrades it");
     }
     return new BackupSource(node.id(), node.name(), volumes, new TreeMap<>(), "");
   }

@@ -15,7 +15,7 @@ final class StandbyFlags {
   private StandbyFlags() {}
 
   /// The labels that the flags stand for.
-  static SortedMap<String, String> labels(CommandContext context, Arguments arguments) {
+  static SortedMap<String, String> labels(Arguments arguments) {
     var labels = new TreeMap<String, String>();
     for (var label : List.of(StandbyPolicy.INTERVAL_LABEL, StandbyPolicy.MAX_PAUSE_LABEL)) {
       var flag = label.replace("skep.", "--");
@@ -26,10 +26,6 @@ final class StandbyFlags {
         }
         labels.put(label, arguments.text(flag));
       }
-    }
-    if (labels.containsKey(StandbyPolicy.INTERVAL_LABEL)) {
-      // An older daemon would store the label and keep no copy.
-      new VolumeClient(context).requireMoves();
     }
     return labels;
   }

@@ -59,7 +59,7 @@ public final class VolumeCommands {
                     + " --topology-preferred --topology-required --type")
             .examples("skep volume create --node n2 pgdata", "skep volume create --scratch cache")
             .dryRun()
-            .runs(supported(VolumeCommands::runCreate)),
+            .runs(VolumeCommands::runCreate),
         Command.of("volume home", "Choose the node whose copy is a volume's data")
             .takes(new Positionals("VOLUME NODE", 2, 2, false))
             .flags(
@@ -71,13 +71,13 @@ public final class VolumeCommands {
             .examples("skep volume home pgdata n2", "skep volume home pgdata n3 --empty")
             .dryRun()
             .changesProject()
-            .runs(supported(VolumeCommands::runHome)),
+            .runs(VolumeCommands::runHome),
         Command.of("volume inspect", "Display one or more volumes with their copies on all nodes")
             .takes(Positionals.some("VOLUME [VOLUME...]"))
             .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)
             .examples("skep volume inspect --pretty pgdata")
             .reads()
-            .runs(supported(VolumeCommands::runInspect)),
+            .runs(VolumeCommands::runInspect),
         Command.of("volume ls", "List the named volumes of all nodes")
             .flags(
                 OutputFlags.FILTER,
@@ -86,7 +86,7 @@ public final class VolumeCommands {
             .lacks("--cluster!")
             .examples("skep volume ls", "skep volume ls --filter node=n2")
             .reads()
-            .runs(supported(VolumeCommands::runLs)),
+            .runs(VolumeCommands::runLs),
         MoveCommands.mv(),
         OldCopiesCommand.command(),
         MoveCommands.promote(),
@@ -103,7 +103,7 @@ public final class VolumeCommands {
             .lacks("--all! --filter")
             .examples("skep volume prune --dry-run", "skep volume prune pgdata")
             .dryRun()
-            .runs(supported(VolumeDeletion::prune)),
+            .runs(VolumeDeletion::prune),
         Command.of(
                 "volume rm", "Delete one or more volumes and their data on all nodes; asks first")
             .takes(Positionals.some("VOLUME [VOLUME...]"))
@@ -115,7 +115,7 @@ public final class VolumeCommands {
                 Confirmation.YES)
             .examples("skep volume rm pgdata", "skep volume rm --node n3 --confirm pgdata pgdata")
             .dryRunEach()
-            .runs(supported(VolumeDeletion::remove)),
+            .runs(VolumeDeletion::remove),
         Command.of(
                 "volume update",
                 "Keep a standby copy of a volume, change its labels, or mark it as scratch")
@@ -142,15 +142,7 @@ public final class VolumeCommands {
                 "skep volume update --label-add backup=daily pgdata")
             .dryRun()
             .changesProject()
-            .runs(supported(VolumeCommands::runUpdate)));
-  }
-
-  /// An older daemon answers 404, which must not read as "no such volume".
-  static Command.Handler supported(Command.Handler handler) {
-    return (context, arguments) -> {
-      var _ = context.get(VolumesApi.homes());
-      return handler.run(context, arguments);
-    };
+            .runs(VolumeCommands::runUpdate));
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
@@ -241,7 +233,7 @@ public final class VolumeCommands {
 
   private static Exit runUpdate(CommandContext context, Arguments arguments) {
     var labels = labels(arguments, "--label-add");
-    labels.putAll(StandbyFlags.labels(context, arguments));
+    labels.putAll(StandbyFlags.labels(arguments));
     var update = new VolumeUpdate(labels, arguments.texts("--label-rm"));
     if (update.addLabels().isEmpty() && update.removeLabels().isEmpty()) {
       throw UserError.usage(

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.ApiException;
-import skep.client.StackDocument.StackChanges;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.Exit;
@@ -140,14 +139,6 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
   public void ignoreIfAsked(Arguments arguments) {
     if (isOverridden(arguments)) {
       ignore();
-    }
-  }
-
-  /// Applies the flag with separate requests if the leader is too old to have applied it with the
-  /// stack's write.
-  public void ignoreIfAsked(Arguments arguments, StackChanges response) {
-    if (!response.ignoresClusters()) {
-      ignoreIfAsked(arguments);
     }
   }
 

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
@@ -16,8 +15,7 @@ import skep.model.Task;
 import skep.shell.ingress.FirewallWarnings.Warning;
 
 class ClientAddressWarningsTest {
-  private static final List<Node> TWO =
-      List.of(node("n1", Feature.LEVEL), node("n2", Feature.LEVEL));
+  private static final List<Node> TWO = List.of(node("n1"), node("n2"));
   private static final String SMTP = "'TargetPort':25,'PublishedPort':2525";
 
   @ParameterizedTest
@@ -45,25 +43,20 @@ class ClientAddressWarningsTest {
 
     assertThat(ClientAddressWarnings.afterDeploy(old, TWO.subList(0, 1)).map(Warning::fix))
         .contains("skep service update --force mail");
-    assertThat(ClientAddressWarnings.afterDeploy(old, List.of(node("n1", 18))).map(Warning::fix))
-        .contains("upgrade skep on n1 first: skep bootstrap apply");
   }
 
   @Test
   void doctor_names_a_service_until_its_last_old_task_is_gone() {
     var mail = List.of(service(SMTP, Optional.empty()));
 
-    assertThat(ClientAddressWarnings.ofGateways(mail, List.of(task(4), task(5)), TWO))
+    assertThat(ClientAddressWarnings.ofGateways(mail, List.of(task(4), task(5))))
         .containsExactly(
             new Warning(
                 "mail can see outside clients as the gateway of its own subnet, and may trust them",
                 "skep service update --force mail"));
-    assertThat(ClientAddressWarnings.ofGateways(mail, List.of(task(5)), TWO)).isEmpty();
-    assertThat(ClientAddressWarnings.ofGateways(mail, List.of(task(5)), List.of(node("n1", 18))))
-        .extracting(Warning::fix)
-        .containsExactly("upgrade skep on n1 first: skep bootstrap apply");
+    assertThat(ClientAddressWarnings.ofGateways(mail, List.of(task(5)))).isEmpty();
     var asked = List.of(service(SMTP, Optional.of("gateway")));
-    assertThat(ClientAddressWarnings.ofGateways(asked, List.of(task(4)), TWO)).isEmpty();
+    assertThat(ClientAddressWarnings.ofGateways(asked, List.of(task(4)))).isEmpty();
   }
 
   private static Service service(String port, Optional<String> label) {
@@ -85,12 +78,9 @@ class ClientAddressWarningsTest {
         .withSpecVersion(new Version(specVersion));
   }
 
-  private static Node node(String name, int level) {
-    var node =
-        read(
-            Node.class,
-            "{'ID':'%1$s','Spec':{},'Description':{'Hostname':'%1$s'}}".formatted(name));
-    return node.withDescription(node.description().withLevel(level));
+  private static Node node(String name) {
+    return read(
+        Node.class, "{'ID':'%1$s','Spec':{},'Description':{'Hostname':'%1$s'}}".formatted(name));
   }
 
   private static <T> T read(Class<T> type, String json) {

@@ -95,7 +95,7 @@ final class StatusCommandTest {
       responses.remove("/skep/stacks/shop/revisions");
 
       assertThat(Run.of(api(responses), "status -p shop").exits(sample.getValue()).out())
-          .containsPattern("release +UNKNOWN +the managers need a newer skep");
+          .containsPattern("release +UNKNOWN +no answer scripted");
     }
   }
 

@@ -32,21 +32,16 @@ final class StopTimeoutClientTest {
         .formatted(fields);
   }
 
-  private static FakeApi swarm(String node, String role, int level, String task) {
+  private static FakeApi swarm(String tasks) {
     return new FakeApi()
-        .on(
-            "GET /nodes",
-            """
-            [{"ID":"%1$s","Spec":{"Role":"%2$s"},"Description":{"Hostname":"%1$s","SkepLevel":%3$d}}]\
-            """
-                .formatted(node, role, level))
+        .on("GET /nodes", "[]")
         .on("GET /services", "[" + SERVICE + "]")
         .on("GET /services/s1", SERVICE)
         .on("POST /services/s1/update", "{}")
         .on(
             "POST /skep/stacks/shop",
             "{\"Changes\":[{\"Kind\":\"service\",\"Name\":\"shop_db\",\"Action\":\"remove\"}]}")
-        .on("GET /tasks", task);
+        .on("GET /tasks", tasks);
   }
 
   private Run compose(FakeApi api, String line) throws IOException {
@@ -56,25 +51,9 @@ final class StopTimeoutClientTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "n1, worker,  44, 60, true",
-    "n2, manager, 44, 60, true",
-    "n2, worker,  44, 60, false",
-    "n1, manager, 45, 60, false",
-    "n1, manager, 44, 10, false"
-  })
-  void an_older_manager_or_node_of_the_task_gets_a_warning(
-      String node, String role, int level, int seconds, boolean warns) throws IOException {
-    var run = compose(swarm(node, role, level, task("")), "stop --dry-run -t " + seconds).exits(0);
-
-    var warning = "upgraded on %s; tasks get their stop_grace_period: db 10s".formatted(node);
-    assertThat(run.err().contains(warning)).as(run.err()).isEqualTo(warns);
-  }
-
-  @ParameterizedTest
   @CsvSource({"0, 0", "-1, 86400", "100000, 86400"})
   void the_longest_timeout_is_a_day(int given, int sent) throws IOException {
-    var api = swarm("n1", "manager", 45, "[]");
+    var api = swarm("[]");
 
     compose(api, "stop -t " + given).exits(0);
 
@@ -100,7 +79,7 @@ final class StopTimeoutClientTest {
   @Test
   void the_waits_outlast_the_timeout_of_a_task() throws IOException {
     var stopping = task("\"DesiredState\":\"remove\",\"SkepStopTimeout\":600000000000,");
-    var api = swarm("n1", "manager", 45, stopping);
+    var api = swarm(stopping);
 
     assertThat(waited(compose(api, "stop -t 600").exits(1))).isEqualTo(12);
     assertThat(waited(Run.of(api, "stack rm shop").exits(5))).isEqualTo(12);

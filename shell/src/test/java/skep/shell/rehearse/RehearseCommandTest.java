@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.RehearsalReport;
+import skep.model.SkepVersion;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.Views;
@@ -62,13 +64,15 @@ final class RehearseCommandTest {
 
   @Test
   void managers_of_another_version_are_named() {
-    var newer = with(SMALL.replace("\"ManagerLevel\":", "\"ManagerLevel\":9"));
-    assertThat(Run.of(newer, "rehearse").exits(0).err()).contains("another version of skep");
+    var older =
+        with(
+            SMALL.replace(
+                "\"ManagerLevel\":" + Feature.LEVEL, "\"ManagerLevel\":" + Feature.OLDEST_LEVEL));
+    assertThat(Run.of(older, "rehearse").exits(0).err())
+        .contains(
+            "the leader runs skep " + SkepVersion.OLDEST, "this is skep " + SkepVersion.CURRENT);
 
     var unknown = with(SMALL.replace("\"NodeVolumes\"", "\"NewKind\""));
     assertThat(Run.of(unknown, "rehearse").exits(1).err()).contains("that the managers have");
-
-    var older = new FakeApi().refuse(ROUTE, 404, "page not found");
-    assertThat(Run.of(older, "rehearse").exits(1).err()).contains("does not know rehearse");
   }
 }

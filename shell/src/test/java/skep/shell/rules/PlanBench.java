@@ -10,14 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiClient;
-import skep.client.ApiException;
 import skep.client.PushedImages.ImageUse;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Api;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.shell.ClientApi;
 import skep.shell.Run;
@@ -47,17 +44,8 @@ final class PlanBench implements AutoCloseable {
   /// `$NODE` is the ID of the node.
   final Map<String, String> engine = new TreeMap<>();
 
-  /// The feature level that all nodes seem to have.
-  int level = Feature.LEVEL;
-
   /// Whether commands seem to reach their node over SSH.
   boolean isRemote;
-
-  /// Whether the leader has the endpoint of stacks, whatever its level.
-  boolean knowsStacks = true;
-
-  /// A pattern for the paths for which the daemon has no route.
-  Optional<String> unknown = Optional.empty();
 
   private ApiClient client;
 
@@ -128,16 +116,7 @@ final class PlanBench implements AutoCloseable {
   }
 
   Run skep(String line, String... typed) {
-    int seen = level;
-    var api =
-        new ClientApi(
-            client,
-            request -> {
-              if (!knowsStacks && request.contains(" /skep/stacks/")) {
-                throw new ApiException(404, "page not found", "", "");
-              }
-            },
-            read -> read.replaceAll("(?<=\"SkepLevel)(\\W+)" + Feature.LEVEL, "$1" + seen));
+    var api = new ClientApi(client, _ -> {}, read -> read);
     return swarm.skep(environment, asSeen(api), line, typed);
   }
 
@@ -149,10 +128,6 @@ final class PlanBench implements AutoCloseable {
             (_, method, arguments) -> {
               if (isRemote && method.getName().equals("isLocal")) {
                 return false;
-              }
-              if (arguments != null
-                  && unknown.filter(String.valueOf(arguments[0])::matches).isPresent()) {
-                throw new ApiException(404, "page not found", "", "");
               }
               for (var known : engine.entrySet()) {
                 if (arguments != null && String.valueOf(arguments[0]).startsWith(known.getKey())) {

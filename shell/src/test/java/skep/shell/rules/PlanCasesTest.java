@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -123,18 +122,15 @@ final class PlanCasesTest {
       case "!image" -> bench.image(words[1]);
       case "!key" -> bench.useKey();
       case "!kill" -> bench.swarm.killHost(Integer.parseInt(words[1]));
-      case "!level" -> bench.level = Integer.parseInt(words[1]);
       case "!link" ->
           Files.createSymbolicLink(bench.here().path().resolve(words[1]), Path.of(words[2]));
       case "!many" -> bench.manyFiles(words[1], Integer.parseInt(words[2]));
-      case "!no-stacks" -> bench.knowsStacks = false;
       case "!node" -> bench.useNode(Integer.parseInt(words[1]));
       case "!pass" -> bench.swarm.pass(GoDuration.parse(words[1]));
       case "!remote" -> bench.isRemote = Boolean.parseBoolean(words[1]);
       case "!rm" -> Directories.deleteTree(bench.here().path().resolve(words[1]));
       case "!share" -> bench.swarm.shareFiles(Integer.parseInt(words[1]));
       case "!sparse" -> bench.sparseFile(words[1], Long.parseLong(words[2]));
-      case "!unknown" -> bench.unknown = Optional.of(words[1]);
       case "!unset" -> bench.environment.remove(words[1]);
       case "!write" -> bench.writeAs(words[1], Path.of(words[2]));
       default -> bench.skep(line).exits(0);

@@ -20,7 +20,6 @@ import skep.cluster.node.manager.SwarmBackups;
 import skep.cluster.sim.VirtualSwarm;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Service;
@@ -32,6 +31,9 @@ import skep.model.StoredFile.Secret;
 /// files.
 final class ReleasedProjectsTest {
   private static final String LASTING = "shop_backup shop_db shop_web shop_worker";
+
+  /// Earlier releases stored a port on `0.0.0.0` as one on all addresses.
+  private static final int FIRST_LEVEL_WITH_ADDRESS_FAMILIES = 45;
 
   @TempDir Path directory;
 
@@ -57,7 +59,7 @@ final class ReleasedProjectsTest {
       assertThat(templatesAndTasks(swarm)).as(up.out()).containsExactlyElementsOf(before);
       assertThat(up.out().contains("all -> IPv4 only"))
           .as("the port narrows:%n%s", up.out())
-          .isEqualTo(release.level() < Feature.ADDRESS_FAMILIES.level());
+          .isEqualTo(release.level() < FIRST_LEVEL_WITH_ADDRESS_FAMILIES);
       assertThat(swarm.skep("service ls").out()).contains("0.0.0.0:8080");
       assertThat(swarm.skep(project.line("up --dry-run")).exits(0).out())
           .contains("shop is up to date");

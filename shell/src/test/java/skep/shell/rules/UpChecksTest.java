@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.sim.VirtualSwarm;
-import skep.shell.ClientApi;
 
 /// What `skep up` waits for, and when it prints a URL.
 final class UpChecksTest {
@@ -116,31 +114,18 @@ final class UpChecksTest {
   }
 
   @Test
-  void a_port_narrows_to_its_family_when_all_nodes_are_upgraded() throws IOException {
+  void a_port_narrows_to_its_family_without_a_restart() throws IOException {
     int port = freePort();
-    var project = project("four", "web: {<<: *base, ports: ['0.0.0.0:%d:5432']}".formatted(port));
-    // Through this connection, all nodes seem to have the feature level 44.
-    var older =
-        new ClientApi(
-            swarm.client(),
-            _ -> {},
-            read -> read.replaceAll("(?<=\"SkepLevel)(\\W+)\\d+", "$1" + 44));
+    var project = project("four", "web: {<<: *base, ports: ['%d:5432']}".formatted(port));
     var up = project.line("compose up -d --wait");
-    var warning = "port %d/tcp of four_web is open on all addresses".formatted(port);
-
-    assertThat(swarm.skep(Map.of("HOME", "/nowhere"), older, up).exits(0).err())
-        .containsOnlyOnce(warning);
-    assertThat(swarm.skep(Map.of("HOME", "/nowhere"), older, up).exits(0).err())
-        .as("also when nothing changes")
-        .containsOnlyOnce(warning);
+    swarm.skep(up).exits(0);
     assertThat(swarm.skep("service ls").out()).contains("*:" + port);
     var web = swarm.container("four_web");
 
+    project("four", "web: {<<: *base, ports: ['0.0.0.0:%d:5432']}".formatted(port));
+
     assertThat(swarm.skep(up).exits(0).err()).contains("all -> IPv4 only", "no restart");
     assertThat(swarm.running("four_web")).containsExactly(web);
-
-    assertThat(swarm.skep(Map.of("HOME", "/nowhere"), older, up).exits(0).err())
-        .doesNotContain(warning);
     assertThat(swarm.skep("service ls").out()).contains("0.0.0.0:" + port);
   }
 

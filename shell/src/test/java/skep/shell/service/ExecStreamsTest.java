@@ -64,7 +64,7 @@ final class ExecStreamsTest {
     var printed = new ByteArrayOutputStream();
     var out = new PrintStream(printed, true, UTF_8);
 
-    new ExecStreams(hasInput, false, false)
+    new ExecStreams(hasInput, false)
         .watching(
             new Console(out, out, false, Map.of(), new FedKeyboard(in)),
             () -> {

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.model.ModelJson;
-import skep.model.Node;
 import skep.model.RouteLabels;
 import skep.model.ServiceSpec;
 import skep.shell.FakeApi;
@@ -241,33 +240,25 @@ public class ServiceCommandsTest {
       delimiter = '|',
       textBlock =
           """
-          45 | | -p 0.0.0.0:80:80 | 0.0.0.0:80->80/tcp |
-          45 | | -p published=80,target=80,host-ip=:: | [::]:80->80/tcp |
-          45 | | -p 0.0.0.0:80:80 -p [::]:80:80 | *:80->80/tcp |
-          45 | | -p 127.0.0.1:80:80 -p 80:80 | *:80->80/tcp | 127.0.0.1 does not restrict port 80/tcp
-          45 | '' | --publish-add 0.0.0.0:80:80 | 0.0.0.0:80->80/tcp |
-          45 | "0.0.0.0" | --publish-add [::]:80:80 | *:80->80/tcp |
-          45 | "0.0.0.0" | --publish-add 127.0.0.1:80:80 | 127.0.0.1:80->80/tcp |
-          44 | | -p 0.0.0.0:80:80 | *:80->80/tcp | port 80/tcp of web is open on all addresses, not only on 0.0.0.0, until skep on node2 is upgraded
-          44 | '' | --publish-add [::]:80:80 | *:80->80/tcp | not only on ::
-          44 | "0.0.0.0" | --publish-add 81:81 | 0.0.0.0:80->80/tcp, *:81->81/tcp |
+          | -p 0.0.0.0:80:80 | 0.0.0.0:80->80/tcp |
+          | -p published=80,target=80,host-ip=:: | [::]:80->80/tcp |
+          | -p 0.0.0.0:80:80 -p [::]:80:80 | *:80->80/tcp |
+          | -p 127.0.0.1:80:80 -p 80:80 | *:80->80/tcp | 127.0.0.1 does not restrict port 80/tcp
+          '' | --publish-add 0.0.0.0:80:80 | 0.0.0.0:80->80/tcp |
+          "0.0.0.0" | --publish-add [::]:80:80 | *:80->80/tcp |
+          "0.0.0.0" | --publish-add 127.0.0.1:80:80 | 127.0.0.1:80->80/tcp |
           """)
-  void a_port_is_on_one_family_if_all_nodes_know_that(
-      int level, String before, String flags, String sent, String warning) {
+  void a_port_is_on_the_families_that_its_addresses_name(
+      String before, String flags, String sent, String warning) {
     var port =
         "{\"TargetPort\":80,\"PublishedPort\":80,\"Protocol\":\"tcp\",\"PublishMode\":\"ingress\",\"SkepHostIPs\":[%s]}"
             .formatted(before);
     var endpoint = "\"EndpointSpec\":{\"Ports\":[" + port + "]},\"Mode\"";
     var web = before == null ? WEB : WEB.replace("\"Mode\"", endpoint);
-    var node =
-        ModelJson.read(
-            Node.class, "{\"ID\":\"n2\",\"Spec\":{},\"Description\":{\"Hostname\":\"node2\"}}");
-    var nodes = ModelJson.write(node.withDescription(node.description().withLevel(level)));
     var api =
         new FakeApi()
             .on("POST /services/create", WEB)
             .on("POST /services/mbiap412jyugfpi4a38mb5i1k/update", "{}")
-            .on("GET /nodes", "[" + nodes + "]")
             .on("GET /services/web", web)
             .on("GET /services", "[" + web + "]");
 

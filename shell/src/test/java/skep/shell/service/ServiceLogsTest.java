@@ -187,10 +187,6 @@ class ServiceLogsTest {
         .prints(line("stdout", 1, "a", false) + "\n")
         .complains(
             "note: the record begins at 2026-01-01 11:59:00\nnote: node node2: it is \\u001b old\n");
-    Run.of(logs(end()), "service logs --since 1h web")
-        .exits(0)
-        .complains(
-            "note: the swarm's leader runs an earlier skep, so logs of removed tasks are missing\n");
   }
 
   @Test
@@ -284,13 +280,5 @@ class ServiceLogsTest {
     Run.of(logs(note, end()), "service logs web")
         .exits(0)
         .complains("note: node node2: it is gone\n");
-  }
-
-  @Test
-  void a_leader_that_reads_one_service_at_a_time_is_followed_by_id() {
-    var api =
-        logs(line("stdout", 1, "a", false), end()).refuse("GET /skep/logs", 404, "page not found");
-
-    Run.of(api, "service logs -f --raw web").exits(0).prints("a\n");
   }
 }

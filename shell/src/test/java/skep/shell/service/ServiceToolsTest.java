@@ -264,7 +264,7 @@ class ServiceToolsTest {
   }
 
   @Test
-  void a_run_whose_output_was_damaged_by_the_log_of_an_older_node_fails() {
+  void a_run_whose_output_was_damaged_by_the_log_fails() {
     var api = runs("complete", 0, "PGDMP\uFFFD");
 
     assertThat(Run.of(api, "run web pg_dump -Fc").exits(1).err()).contains("output is damaged");

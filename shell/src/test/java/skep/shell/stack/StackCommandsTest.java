@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,9 @@ import skep.text.JsonText;
 
 class StackCommandsTest {
   private @TempDir Path directory;
-  private final FakeApi api = new FakeApi();
+  private final FakeApi api =
+      new FakeApi()
+          .on("GET /skep/stacks/shop", "{\"Basis\":\"b1\",\"Revision\":0,\"Deployments\":[]}");
 
   private String file(String text) throws IOException {
     return Files.writeString(directory.resolve("stack.yml"), text).toString();
@@ -43,12 +46,35 @@ class StackCommandsTest {
         JsonText.read(service(name, "web")).with("ServiceStatus.SkepState", state));
   }
 
-  private static String running(String service) {
+  private static String task(String service) {
     return """
-    [{"ID":"t","ServiceID":"%s","Slot":1,"NodeID":"n","DesiredState":"running",
-      "Spec":{"ContainerSpec":{}},"Status":{"State":"running"}}]\
+    {"ID":"t-%1$s","ServiceID":"%1$s","Slot":1,"NodeID":"n","DesiredState":"running",
+     "Spec":{"ContainerSpec":{}},"Status":{"State":"running"}}\
     """
         .formatted(service);
+  }
+
+  /// The response `changes` of a leader that has begun the deployment `d1`.
+  private static String deployed(String changes) {
+    return JsonText.write(JsonText.read(changes).with("Deployment", "d1"));
+  }
+
+  /// One line of the progress of `d1`, in which all named services have the same phase.
+  private static String progress(String verdict, String phase, String tasks, String... names) {
+    var rollouts =
+        Stream.of(names)
+            .map(name ->
+                "{\"ID\":\"id-%1$s\",\"Name\":\"shop_%1$s\",\"Phase\":\"%2$s\"}"
+                    .formatted(name, phase))
+            .toList();
+    var services = Stream.of(names).map(name -> service(name, name)).toList();
+    return """
+    {"Deployments":[{"ID":"d1","Stack":"shop","StartedAt":"2026-01-01T00:00:00Z","Cause":"files",
+      "Verdict":"%s","Services":%s}],
+     "Services":%s,"Tasks":%s,"Nodes":[{"ID":"n","Spec":{},"Status":{"State":"ready"}}]}
+    """
+        .formatted(verdict, rollouts, services, tasks)
+        .replace("\n", "");
   }
 
   /// A response to a deployment: `create service a`, with the id `id-a`.
@@ -76,15 +102,20 @@ class StackCommandsTest {
             """);
     api.on(
             "POST /skep/stacks/shop",
-            changes(
-                "create network default",
-                "update config site data",
-                "create service db",
-                "create service web"))
-        .on("GET /services/id-db", service("db", "redis"))
-        .on("GET /services/id-web", service("web", "nginx"))
-        .on("GET /nodes", "[{\"ID\":\"n\",\"Spec\":{},\"Status\":{\"State\":\"ready\"}}]")
-        .on("GET /tasks", running("any"));
+            deployed(
+                changes(
+                    "create network default",
+                    "update config site data",
+                    "create service db",
+                    "create service web")))
+        .on(
+            "GET /skep/progress",
+            progress(
+                "succeeded",
+                "succeeded",
+                "[%s,%s]".formatted(task("id-db"), task("id-web")),
+                "db",
+                "web"));
 
     Run.of(api, "stack deploy -c " + file + " shop")
         .exits(0)
@@ -105,17 +136,20 @@ class StackCommandsTest {
   @Test
   void a_wait_says_why_a_service_restarts() throws Exception {
     var file = file("services: {db: {image: redis}}");
-    api.on("POST /skep/stacks/shop", changes("create service db"))
-        .on("GET /services/id-db", service("db", "redis"))
-        .on("GET /nodes", "[{\"ID\":\"n\",\"Spec\":{},\"Status\":{\"State\":\"ready\"}}]")
+    api.on("POST /skep/stacks/shop", deployed(changes("create service db")))
+        .stalling()
         .on(
-            "GET /tasks",
-            """
-            [{"ID":"a","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"shutdown",
-              "Spec":{"ContainerSpec":{}},"Status":{"State":"failed","Err":"task: non-zero exit (1)"}},
-             {"ID":"b","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"ready","Attempt":1,
-              "CreatedAt":"2026-01-01T00:00:00Z","Spec":{"ContainerSpec":{}},"Status":{"State":"ready"}}]
-            """);
+            "GET /skep/progress",
+            progress(
+                "running",
+                "starting",
+                """
+                [{"ID":"a","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"shutdown",
+                  "Spec":{"ContainerSpec":{}},"Status":{"State":"failed","Err":"task: non-zero exit (1)"}},
+                 {"ID":"b","ServiceID":"id-db","Slot":1,"NodeID":"n","DesiredState":"ready","Attempt":1,
+                  "CreatedAt":"2026-01-01T00:00:00Z","Spec":{"ContainerSpec":{}},"Status":{"State":"ready"}}]
+                """,
+                "db"));
 
     Run.of(api, "stack deploy --timeout 1s -c " + file + " shop")
         .prints("Creating service shop_db\nshop_db  0/1 running  task: non-zero exit (1)\n");
@@ -149,7 +183,7 @@ class StackCommandsTest {
         .containsExactly(
             "POST /skep/stacks/shop?dryRun=1&prune=1&urlTimeout=2m0s",
             "POST /skep/stacks/shop?dryRun=1&urlTimeout=2m0s",
-            "POST /skep/stacks/shop?urlTimeout=2m0s");
+            "POST /skep/stacks/shop?basis=b1&urlTimeout=2m0s");
   }
 
   @Test
@@ -225,7 +259,7 @@ class StackCommandsTest {
     api.on("GET /services", "[%s,%s]".formatted(service("a", "x"), service("b", "x")))
         .on("POST /skep/stacks/shop", changes("remove service a", "remove network b"))
         .on("POST /skep/stacks/none", changes())
-        .on("GET /tasks", running("id-a"))
+        .on("GET /tasks", "[" + task("id-a") + "]")
         .on("GET /tasks", "[]");
 
     Run.of(api, "stack ls").exits(0).prints("NAME      SERVICES\nshop      2\n");
@@ -261,36 +295,6 @@ class StackCommandsTest {
     Run.of(api, "secret rm token").exits(0).prints("token\n");
     assertThat(Run.of(api, "secret create token /none").exits(1).err())
         .contains("error reading content from \"/none\": no such file or directory");
-  }
-
-  @Test
-  void a_broken_stack_fails_again_though_nothing_changes() throws Exception {
-    api.on("POST /skep/stacks/shop", changes())
-        .on("GET /services", "[%s]".formatted(listed("a", "failing")))
-        .on("GET /services/id-a", service("a", "web"))
-        .on("GET /nodes", "[]")
-        .on("GET /tasks", "[]");
-    var file = file("services: {a: {image: web}}");
-
-    assertThat(Run.of(api, "stack deploy --timeout 3s -c " + file + " shop").exits(5).err())
-        .contains("not converged within 3s: shop_a");
-    Run.of(api, "stack deploy --detach -c " + file + " shop").exits(0);
-  }
-
-  @Test
-  void unchanged_services_that_run_or_have_ended_or_are_in_no_file_take_no_time() throws Exception {
-    var services =
-        List.of(
-            listed("a", "running"),
-            listed("b", "complete"),
-            listed("c", "stopped"),
-            listed("old", "failing"));
-    api.on("POST /skep/stacks/shop", changes()).on("GET /services", services.toString());
-    var file = file("services: {a: {image: web}, b: {image: web}, c: {image: web}}");
-
-    var run = Run.of(api, "stack deploy -c " + file + " shop").exits(0);
-
-    assertThat(run.now()).isEqualTo(Run.START);
   }
 
   @Test

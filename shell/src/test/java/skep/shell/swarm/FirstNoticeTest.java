@@ -56,11 +56,11 @@ final class FirstNoticeTest {
   }
 
   @Test
-  void nothing_is_claimed_with_detach_an_earlier_version_or_an_unchanged_address() {
+  void nothing_is_claimed_with_detach_a_removed_webhook_or_an_unchanged_address() {
     var notAwaited = "Swarm updated.\n" + FirstNotice.NOT_AWAITED + "\n";
 
     Run.of(swarm(REFUSED), SET + " --detach").exits(0).prints(notAwaited);
-    Run.of(swarm(""), SET).exits(0).prints(notAwaited);
+    Run.of(swarm("'Health':{},"), SET).exits(0).prints(notAwaited);
     assertThat(Run.of(swarm(ARRIVED), "swarm update --webhook http://old.test").exits(0).out())
         .contains("unchanged");
   }

@@ -95,15 +95,11 @@ class RecoveryCommandsTest {
   }
 
   @Test
-  void a_new_address_goes_only_to_a_daemon_that_takes_it() {
-    var old = survey(false, "m1", answering("m1", 52), silent("m2"));
-    var oldApi = api(old);
-    var api = api(new Survey("c1", "default", "m1", false, "m1", old.managers(), 48));
+  void a_new_address_is_sent_with_the_recovery() {
+    var api = api(survey(false, "m1", answering("m1", 52), silent("m2")));
 
-    Run.of(oldApi, "swarm recover --yes --advertise-addr eth1").exits(4);
     Run.of(api, "swarm recover --yes --advertise-addr eth1").exits(0);
 
-    assertThat(oldApi.calls).containsExactly("GET /skep/survey");
     assertThat(api.calls).contains("POST /skep/recover?advertise-addr=eth1");
   }
 

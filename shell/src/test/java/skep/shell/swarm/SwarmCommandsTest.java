@@ -37,7 +37,7 @@ class SwarmCommandsTest {
   }
 
   @Test
-  void a_pool_that_the_leader_ignores_is_an_error() {
+  void update_sends_a_new_pool() {
     var api =
         new FakeApi()
             .on("POST /swarm/update", "")
@@ -47,9 +47,10 @@ class SwarmCommandsTest {
                 {"ID":"s","Version":{"Index":9},"Spec":{},"DefaultAddrPool":["10.8.0.0/16"]}
                 """);
 
-    Run.of(api, "swarm update --default-addr-pool 10.8.0.0/16").exits(0);
-    assertThat(Run.of(api, "swarm update --default-addr-pool 10.9.0.0/16").exits(1).err())
-        .contains("the address pool is unchanged");
+    Run.of(api, "swarm update --default-addr-pool 10.9.0.0/16").exits(0);
+
+    assertThat(api.calls)
+        .anyMatch(call -> call.startsWith("POST /swarm/update") && call.contains("10.9.0.0/16"));
   }
 
   @Test
@@ -188,21 +189,6 @@ class SwarmCommandsTest {
             .refuse("POST /swarm/join", 503, "Timeout was reached before node joined. ...");
 
     Run.of(api, "swarm join --token x h:2377").exits(5).prints("");
-  }
-
-  @Test
-  void a_mere_timeout_of_an_older_daemon_does_not_blame_the_address() {
-    var api =
-        new FakeApi()
-            .refuse("POST /swarm/init", 503, "Timeout was reached before node joined. ...");
-
-    Run.of(api, "swarm init --advertise-addr 198.51.100.7")
-        .exits(1)
-        .complains(
-            """
-            error: no swarm was made: this node did not connect to its own manager in time
-            hint:  see the host's load and the daemon's log
-            """);
   }
 
   @Test

@@ -310,8 +310,7 @@ class SwarmTrustCommandsTest {
   }
 
   @Test
-  void update_reads_the_hmac_key_from_a_file_and_notices_a_leader_that_ignores_it(
-      @TempDir Path files) throws IOException {
+  void update_reads_the_hmac_key_from_a_file(@TempDir Path files) throws IOException {
     var key = Files.writeString(files.resolve("key"), "a2V5\n");
     var api = unlocked();
 
@@ -319,8 +318,7 @@ class SwarmTrustCommandsTest {
     Run.of(api, "swarm update --acme-eab-key " + key).exits(2);
     assertThat(Run.of(api, "swarm update --acme-eab-kid kid --acme-eab-key a2V5").exits(2).err())
         .doesNotContain("a2V5");
-    assertThat(Run.of(api, "swarm update --acme-eab-kid kid --acme-eab-key " + key).exits(1).err())
-        .contains("the leader runs an older version");
+    Run.of(api, "swarm update --acme-eab-kid kid --acme-eab-key " + key).exits(0);
 
     assertThat(api.body("POST /swarm/update")).contains("{\"KeyID\":\"kid\",\"HMACKey\":\"a2V5\"}");
   }

@@ -119,8 +119,6 @@ class ChangesCommandTest {
                 + " failures.\n");
     Run.of(api("{}"), "changes")
         .complains("The history is empty. It begins with the next change.\n");
-    assertThat(Run.of(api("{\"WaitsFor\":[\"m2\"]}"), "changes").err())
-        .startsWith("Nothing is recorded until m2 has a newer version");
   }
 
   @Test

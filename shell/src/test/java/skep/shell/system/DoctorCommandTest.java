@@ -113,19 +113,12 @@ class DoctorCommandTest {
   }
 
   @Test
-  void a_manager_that_cannot_run_commands_is_a_problem() {
-    var problem = "m2 cannot run commands: it gets no current data from the leader";
-    var status =
-        ModelJson.write(Views.status(3))
-            .replace("\"Hostname\":\"m2\"", "\"Hostname\":\"m2\",\"Problem\":\"" + problem + "\"")
-            .replace("\"Warnings\":[]", "\"Warnings\":[\"" + problem + "\"]");
-    var api = swarm(new FakeApi().on("GET /skep/status", status), 3, "[]");
+  void the_managers_are_checked_for_the_report() {
+    var api = swarm(3);
 
-    var run = Run.of(api, "doctor").exits(1);
+    Run.of(api, "doctor");
 
     assertThat(api.calls).contains("GET /skep/status?check=1");
-    assertThat(run.out())
-        .contains(" X managers: " + problem, "on m2: systemctl restart skep", "1 problem, 0 notes");
   }
 
   @ParameterizedTest
@@ -172,24 +165,6 @@ class DoctorCommandTest {
   }
 
   @Test
-  void an_older_manager_that_is_refused_as_a_worker_is_a_problem_but_a_worker_is_not() {
-    assertThat(Run.of(refusedAsWorker(true), "doctor").exits(1).out())
-        .contains("m1 cannot run commands: the leader treats it as a worker", "1 problem,");
-    Run.of(refusedAsWorker(false), "doctor").exits(0);
-  }
-
-  private static FakeApi refusedAsWorker(boolean isManager) {
-    var info =
-        "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\",\"ControlAvailable\":%s}}"
-            .formatted(isManager);
-    return new FakeApi()
-        .on("GET /version", "{\"Version\":\"1.2.2\"}")
-        .on("GET /info", info)
-        .on("GET /skep/status", ModelJson.write(Views.status(3)))
-        .refuse("GET /nodes", 503, "This node is not a swarm manager.", "NOT_A_MANAGER");
-  }
-
-  @Test
   void a_proxy_that_does_not_run_is_named_once() {
     var nodes =
         """
@@ -232,7 +207,7 @@ class DoctorCommandTest {
                  {"TaskID":"t1","Service":"proxy","Node":"m1"}]\
                 """)
             .on("GET /skep/networks", "[]")
-            .refuse("GET /skep/probes", 404, "page not found")
+            .refuse("GET /skep/probes", 503, "the leader is busy")
             .refuse("GET /skep/ingress", 503, "an election is under way");
 
     Run.of(api, "doctor")
@@ -253,7 +228,7 @@ class DoctorCommandTest {
             networks       FAIL      app on m1: ip link add: exit 2
             networks       note      m1: names lead to tasks, not to virtual addresses: nft is missing
             sockets        note      proxy has the Docker Engine's socket on m1, n2: it controls the host and sees no swarm
-            probes         unknown   the managers' skep is too old for this check
+            probes         unknown   the leader is busy
 
             3 problems, 4 notes, 5 not checked
              X nodes: n4 is down: heartbeat failure
@@ -305,13 +280,13 @@ class DoctorCommandTest {
   }
 
   @Test
-  void a_node_that_cannot_encrypt_published_ports_is_named() {
+  void the_tunnels_are_not_called_ok_while_a_node_lacks_one() {
     var nodes = List.of(Views.node("m1", "ready"));
-    assertThat(SwarmFindings.tunnels(false, nodes, false)).isEmpty();
-    assertThat(SwarmFindings.tunnels(true, nodes, false).getFirst().found())
-        .isEqualTo(
-            "m1 gets no tasks with published ports, which are encrypted:"
-                + " it cannot have overlay networks");
+
+    assertThat(SwarmFindings.tunnels(true, nodes)).isEmpty();
+    assertThat(SwarmFindings.tunnels(true, List.of(Views.node("m1", "down"))))
+        .extracting(Finding::grade)
+        .containsExactly(Finding.Grade.OK);
   }
 
   @Test
