@@ -1,14 +1,11 @@
 package skep.shell.bootstrap;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -19,10 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import skep.base.testing.Await;
-import skep.client.ApiClient;
-import skep.client.DaemonDialer;
-import skep.client.StreamConnection;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -381,26 +374,6 @@ final class ClusterReleaseTest {
     db.write(3, "idle");
   }
 
-  /// Returns a client that renames the query parameter `name`, to simulate a leader that ignores
-  /// it.
-  private ApiClient withoutParameter(String name) {
-    var daemon = DaemonDialer.unix(db.swarm.socket(1));
-    DaemonDialer dialer =
-        () -> {
-          var connection = daemon.dial();
-          var renaming =
-              new FilterOutputStream(connection.out()) {
-                @Override
-                public void write(byte[] bytes, int offset, int length) throws IOException {
-                  var text = new String(bytes, offset, length, ISO_8859_1);
-                  out.write(text.replace(name + "=", "unknown=").getBytes(ISO_8859_1));
-                }
-              };
-          return new StreamConnection(connection.in(), renaming, connection);
-        };
-    return ApiClient.over("daemon", "", dialer).withTimeout(Await.LIMIT);
-  }
-
   private long ignoringTasks() {
     return db.swarm.state().all(Task.KIND).values().stream()
         .filter(task -> task.ignoresCluster().isPresent())
@@ -422,27 +395,6 @@ final class ClusterReleaseTest {
     pass(120);
 
     assertThat(withVersion(version)).hasSize(2);
-    db.violations.clear();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"up --no-wait, 3", "rollback -d --to 1, 1"})
-  void only_an_older_leader_gets_a_request_for_each_member(String command, int version)
-      throws IOException {
-    startWithUnwellMember();
-    var writes = new ArrayList<String>();
-    var older = new ClientApi(withoutParameter("ignoreClusters"), writes::add);
-
-    db.skep(older, command + " --ignore-clusters").exits(0);
-    assertThat(writes).anyMatch(it -> it.endsWith("/ignore-cluster"));
-    pass(120);
-    assertThat(withVersion(version)).hasSize(2);
-
-    writes.clear();
-    db.write(4, "idle");
-    db.skep(new ClientApi(db.swarm.client(1), writes::add), "up --no-wait --ignore-clusters")
-        .exits(0);
-    assertThat(writes).noneMatch(it -> it.endsWith("/ignore-cluster"));
     db.violations.clear();
   }
 

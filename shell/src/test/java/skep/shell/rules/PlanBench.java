@@ -116,7 +116,7 @@ final class PlanBench implements AutoCloseable {
   }
 
   Run skep(String line, String... typed) {
-    var api = new ClientApi(client, _ -> {}, read -> read);
+    var api = new ClientApi(client);
     return swarm.skep(environment, asSeen(api), line, typed);
   }
 
