@@ -21,10 +21,6 @@
       <artifactId>skep-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>skep</groupId>
-      <artifactId>skep-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

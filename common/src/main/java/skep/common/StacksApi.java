@@ -7,7 +7,7 @@ import java.util.Optional;
 import skep.client.DataWarning;
 import skep.client.ProjectChange.ServicesSource;
 import skep.client.RevisionInfo;
-import skep.core.deployments.StackState;
+import skep.client.StackState;
 import skep.model.ClusterObject;
 import skep.model.KeptImages.KeptImage;
 import skep.model.ProjectSource;

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
+import skep.client.OtherSide;
 import skep.client.VolumeChanges.HomeChoice;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.client.VolumeChanges.VolumeUpdate;
-import skep.core.requests.KeptHomes;
 import skep.model.ModelJson;
 import skep.model.Volume;
 import skep.model.VolumeInfo;
@@ -69,7 +69,7 @@ public final class VolumesApi {
     return CallPath.of("skep", "volumes", name, "home").post(choice);
   }
 
-  public static ApiWrite<String> keepHomes(KeptHomes.OtherSide other, boolean isDry) {
+  public static ApiWrite<String> keepHomes(OtherSide other, boolean isDry) {
     return CallPath.of("skep", "volumes", "keep").with("dryRun", isDry ? 1 : 0).post(other);
   }
 

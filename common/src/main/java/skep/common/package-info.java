@@ -7,7 +7,7 @@
 ///   [NodesApi]. Commands never build a path themselves.
 /// - Such a method sends nothing. It returns the request as an [ApiRead], an [ApiWrite] or an
 ///   [ApiStream], which an [Api] then sends.
-/// - The module may use `base`, `api` and `core`, which defines some responses, but not `cluster`.
+/// - The module may use only `base` and `api`, and so none of the daemon's code.
 /// - It neither writes to the terminal nor exits. It reaches the user through [UserInterface], and
 ///   fails a command with [UserError].
 ///

@@ -55,7 +55,7 @@ final class LayersTest {
   @CsvSource({
     "base,          base",
     "api,           base api",
-    "common,        base api common core",
+    "common,        base api common",
     "ingress,       base api ingress",
     "core,          base api ingress core",
     "cluster,       base api ingress core cluster",

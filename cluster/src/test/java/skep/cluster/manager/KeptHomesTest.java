@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.client.OtherSide;
+import skep.client.OtherSide.OtherCopy;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
-import skep.core.requests.KeptHomes;
-import skep.core.requests.KeptHomes.OtherCopy;
 import skep.model.Node.NodeState;
 import skep.model.StandbyPolicy;
 
@@ -29,7 +29,7 @@ class KeptHomesTest {
   }
 
   private void keep(List<String> returning, OtherCopy... copies) {
-    swarm.send(new ControlRequest.KeepHomes(new KeptHomes.OtherSide(List.of(copies), returning)));
+    swarm.send(new ControlRequest.KeepHomes(new OtherSide(List.of(copies), returning)));
   }
 
   private long generation(String name) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.client.OtherSide;
 import skep.client.ProjectChange;
 import skep.core.deployments.VisitorTerms;
 import skep.model.AddressPool;
@@ -255,7 +256,7 @@ public sealed interface ControlRequest {
 
   /// Raises the generation of each volume's home that a copy from the other side of a recovery
   /// would displace; see [KeptHomes].
-  record KeepHomes(KeptHomes.OtherSide otherSide) implements ControlRequest {}
+  record KeepHomes(OtherSide otherSide) implements ControlRequest {}
 
   /// Begins to move a volume, and those that belong together with it.
   ///

@@ -2,13 +2,13 @@ package skep.core.requests;
 
 import static java.util.stream.Collectors.joining;
 
-import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.client.OtherSide;
+import skep.client.OtherSide.OtherCopy;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
@@ -25,26 +25,6 @@ import skep.model.Volume.Storage;
 /// request is refused if the node of such a home is not ready.
 public final class KeptHomes {
   private KeptHomes() {}
-
-  /// The body of `POST /skep/volumes/keep`.
-  ///
-  /// @param returningNodes ids of the nodes that are about to rejoin this swarm
-  @Json
-  public record OtherSide(
-      @Json.Property("Copies") List<OtherCopy> copies,
-      @Json.Property("ReturningNodes") List<String> returningNodes) {
-    public OtherSide {
-      copies = List.copyOf(Objects.requireNonNullElse(copies, List.of()));
-      returningNodes = List.copyOf(Objects.requireNonNullElse(returningNodes, List.of()));
-    }
-  }
-
-  /// A copy of a volume as the other side knows it.
-  @Json
-  public record OtherCopy(
-      @Json.Property("Volume") String volume,
-      @Json.Property("NodeID") String nodeId,
-      @Json.Property("Generation") long generation) {}
 
   /// @param otherGeneration the highest generation that the other side has of the volume
   private record ThreatenedHome(String volume, Node node, long otherGeneration) {}

@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.StackRead;
+import skep.client.StackState;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.common.Pacer;
 import skep.common.ProjectContext;
-import skep.core.deployments.StackRead;
-import skep.core.deployments.StackState;
 import skep.model.ModelJson;
 
 /// The daemon's API with a memory: all who read through it share one response to each request. The

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.core.deployments.StackState;
+import skep.client.StackState;
 import skep.model.Deployment;
 import skep.model.ModelJson;
 

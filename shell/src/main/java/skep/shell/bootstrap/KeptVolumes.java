@@ -12,9 +12,10 @@ import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.RunContext.WaitLimits;
+import skep.client.OtherSide;
+import skep.client.OtherSide.OtherCopy;
 import skep.common.UserError;
 import skep.core.requests.KeptHomes;
-import skep.core.requests.KeptHomes.OtherCopy;
 
 /// Tells the side that `--keep` names which copies of volumes the other sides have, before their
 /// nodes return. Its leader then protects the kept data; see [KeptHomes].
@@ -55,7 +56,7 @@ final class KeptVolumes {
             .filter(member -> member.standing().lapse().isPresent())
             .map(SwarmMembership::node)
             .toList();
-    var other = new KeptHomes.OtherSide(copies, returning);
+    var other = new OtherSide(copies, returning);
     WaitLimits.USUAL.await(
         "the side that you keep is ready",
         () -> {

@@ -23,6 +23,7 @@ import skep.bootstrap.run.RunContext.WaitLimits;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.client.ApiClient;
 import skep.client.ApiException;
+import skep.client.OtherSide;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.cluster.api.MemberState;
@@ -37,7 +38,6 @@ import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.common.VolumesApi;
-import skep.core.requests.KeptHomes;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.Node;
@@ -160,7 +160,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   ///
   /// @throws HostException for a failure that a retry may resolve
   /// @throws UserError if the swarm refuses, or does not know the request
-  void keepHomes(RemoteHost manager, KeptHomes.OtherSide other, boolean isDry)
+  void keepHomes(RemoteHost manager, OtherSide other, boolean isDry)
       throws HostException {
 
     answer(() -> {

@@ -26,6 +26,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.Outages;
+import skep.client.StackRead;
 import skep.client.StatsHistory;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
@@ -37,7 +38,6 @@ import skep.cluster.api.RequestLimits;
 import skep.cluster.sim.Entrances.Entrance;
 import skep.common.Api;
 import skep.common.Pacer;
-import skep.core.deployments.StackRead;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 

@@ -30,8 +30,8 @@ import skep.bootstrap.host.Script;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.Work;
+import skep.client.OtherSide;
 import skep.common.UserError;
-import skep.core.requests.KeptHomes;
 
 class SwarmOverSshTest {
   @Test
@@ -72,7 +72,7 @@ class SwarmOverSshTest {
     server.start();
     try {
       var host = new ApiOnlyHost(server.getAddress());
-      var other = new KeptHomes.OtherSide(List.of(), List.of());
+      var other = new OtherSide(List.of(), List.of());
 
       assertThatThrownBy(() -> new SwarmOverSsh().keepHomes(host, other, true))
           .isInstanceOfSatisfying(

@@ -9,12 +9,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import skep.client.StackRead;
+import skep.client.StackState;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
-import skep.core.deployments.StackRead;
-import skep.core.deployments.StackState;
+import skep.core.deployments.Deployments;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.text.JsonText;
@@ -34,7 +35,7 @@ public final class StackStateEndpoint {
         StackEndpoints.PATH + "{id}",
         WorkerAccess.FULL,
         new Answerer.Read(
-            (reads, call) -> ApiResponse.json(200, StackState.of(reads.state(), call.id()))));
+            (reads, call) -> ApiResponse.json(200, Deployments.stackState(reads.state(), call.id()))));
   }
 
   /// Responds to any request. To a stack's state it adds the [StackRead]s that the request names.

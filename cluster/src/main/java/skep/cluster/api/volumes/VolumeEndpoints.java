@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import skep.client.OtherSide;
 import skep.client.VolumeChanges.HomeChoice;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.client.VolumeChanges.VolumeUpdate;
@@ -24,7 +25,6 @@ import skep.cluster.api.Route.Answerer;
 import skep.cluster.api.view.VolumeView;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
-import skep.core.requests.KeptHomes;
 import skep.core.requests.Lookup;
 import skep.core.volumes.LastNodes;
 import skep.core.volumes.VolumeFacts;
@@ -188,7 +188,7 @@ public final class VolumeEndpoints {
   }
 
   private static CompletableFuture<ApiResponse> keep(ClusterWrites writes, Call call) {
-    var request = new ControlRequest.KeepHomes(call.body(KeptHomes.OtherSide.class));
+    var request = new ControlRequest.KeepHomes(call.body(OtherSide.class));
     return writes.submit(call, request, _ -> ApiResponse.empty(200));
   }
 }

@@ -1,4 +1,4 @@
-package skep.core.deployments;
+package skep.client;
 
 import java.util.Optional;
 import skep.model.ClusterObject;

@@ -1,11 +1,10 @@
-package skep.core.deployments;
+package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.core.store.ClusterState;
 import skep.model.Deployment;
 
 /// Response to `GET /skep/stacks/{name}`: what a deployment is planned on.
@@ -26,14 +25,6 @@ public record StackState(
   public StackState {
     deployments = List.copyOf(deployments);
     reads = Optional.ofNullable(reads).orElseGet(TreeMap::new);
-  }
-
-  public static StackState of(ClusterState state, String stack) {
-    return new StackState(
-        Deployments.basis(state, stack),
-        Deployments.revision(state, stack),
-        Deployments.of(state, stack),
-        new TreeMap<>());
   }
 
   public StackState withReads(SortedMap<String, String> responses) {
