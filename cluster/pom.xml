@@ -41,6 +41,11 @@
       <artifactId>skep-ingress</artifactId>
     </dependency>
     <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-common</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
     </dependency>

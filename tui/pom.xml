@@ -26,6 +26,10 @@
       <artifactId>skep-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.googlecode.lanterna</groupId>
       <artifactId>lanterna</artifactId>
     </dependency>

@@ -108,7 +108,7 @@ final class LayersTest {
   @ParameterizedTest
   @CsvSource({
     "cluster.loop,        cluster.loop",
-    "tui..,               tui.. common client.. compose model.. spec text view.. watch..",
+    "tui..,               tui.. common.. client.. compose model.. spec text view.. watch..",
     "bootstrap..,         bootstrap.. outgoing text",
     "bootstrap.inventory, bootstrap.inventory outgoing text",
     "bootstrap.host,      bootstrap.host bootstrap.inventory outgoing text",
