@@ -1,7 +1,7 @@
 /// A live view of a swarm for all interfaces: its objects, manager group, health and events.
 ///
-/// What belongs here: [SwarmView], which is pure, and [SwarmWatch], the threads and requests that
-/// keep it up to date. What does not: the decisions (`skep.view`) and anything of a terminal.
+/// What belongs here: [SwarmView] and the problems that it shows, which are pure. What does not:
+/// the requests that fill it (`skep.common.watch`), and anything of a terminal.
 @NullMarked
 package skep.watch;
 

@@ -17,6 +17,7 @@ import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
+import skep.common.watch.SwarmWatch;
 import skep.model.User.UserRole;
 import skep.shell.command.QuorumFlag;
 import skep.shell.context.ConnectionConsole;
@@ -34,7 +35,6 @@ import skep.shell.prompt.SwarmConnection.Swarms;
 import skep.shell.system.BootUnit;
 import skep.shell.system.DaemonService;
 import skep.shell.terminal.Console;
-import skep.watch.SwarmWatch;
 
 /// The swarm that the lines of a script, a prompt or a dashboard are for. It is first the one that
 /// the process was started for, and then follows `use` and what the process's own commands do to

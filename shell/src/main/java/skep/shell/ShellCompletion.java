@@ -15,6 +15,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.common.watch.SwarmWatch;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandTable;
 import skep.shell.context.DaemonEndpoint;
@@ -24,7 +25,6 @@ import skep.shell.line.Names;
 import skep.shell.line.UserNames;
 import skep.shell.names.CurrentProject;
 import skep.shell.terminal.Console;
-import skep.watch.SwarmWatch;
 
 /// `skep __complete -- WORD... CURRENT`: what bash, zsh and fish ask at Tab. One candidate a line,
 /// behind a tab what it is; the line `:files` where a file may stand. More is to be glued to what

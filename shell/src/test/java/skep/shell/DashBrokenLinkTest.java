@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.watch.SwarmWatch;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -17,7 +18,6 @@ import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView;
-import skep.watch.SwarmWatch;
 
 /// The leader is node1, and the database is on node3.
 final class DashBrokenLinkTest {

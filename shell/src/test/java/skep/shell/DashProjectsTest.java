@@ -16,11 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Subprocess;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.watch.SwarmWatch;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.model.DashEvent;
 import skep.watch.SwarmView;
-import skep.watch.SwarmWatch;
 
 /// A project is run with the dashboard's keys alone, from outside of its directory. The commands
 /// that they start run against a virtual swarm.

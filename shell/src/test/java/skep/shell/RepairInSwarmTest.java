@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.watch.SwarmWatch;
 import skep.watch.SwarmView;
-import skep.watch.SwarmWatch;
 
 /// Faults in a virtual swarm. The offered keys are pressed, the real commands run and ask in the
 /// dashboard, and the problem ends.

@@ -16,12 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
+import skep.common.watch.SteppedWatch;
+import skep.common.watch.SwarmWatch;
 import skep.model.ModelJson;
 import skep.text.JsonText;
-import skep.watch.SteppedWatch;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmWatch;
 
 class SwarmWatchTest {
   @TempDir Path directory;

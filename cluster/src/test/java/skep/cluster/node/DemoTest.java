@@ -31,6 +31,7 @@ import skep.cluster.api.CommandHandler;
 import skep.cluster.api.JsonList;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.SampleSwarm;
+import skep.common.watch.SwarmWatch;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
@@ -43,7 +44,6 @@ import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.text.JsonText;
-import skep.watch.SwarmWatch;
 
 /// A whole swarm in this process: three managers and two workers.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

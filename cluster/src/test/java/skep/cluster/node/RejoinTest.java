@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import skep.client.ApiClient;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.node.state.StateDirectory;
+import skep.common.watch.SwarmWatch;
 import skep.core.history.Timeline;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
@@ -26,7 +27,6 @@ import skep.model.Node.NodeState;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.watch.SwarmView;
-import skep.watch.SwarmWatch;
 
 /// Nodes that their swarm has left behind return under their old ids.
 @Tag("lab")

@@ -28,6 +28,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
 import skep.common.StacksApi;
+import skep.common.watch.SwarmWatch;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.shell.line.LastKnown;
@@ -49,7 +50,6 @@ import skep.view.SafeText;
 import skep.view.TerminalAlert;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmWatch;
 
 /// Screen of the prompt, beside commands and their output: prompt, status row, notices. Any thread;
 /// what comes while a command has the screen waits for the next prompt.

@@ -6,11 +6,11 @@ import java.util.function.IntSupplier;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
+import skep.common.watch.SwarmWatch;
 import skep.model.User.UserRole;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.line.Names;
 import skep.shell.terminal.Console;
-import skep.watch.SwarmWatch;
 
 /// A swarm as the prompt reaches it.
 ///

@@ -21,11 +21,11 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.sim.SimDaemons.Daemon;
+import skep.common.watch.SteppedWatch;
 import skep.model.Cluster;
 import skep.model.Volume;
 import skep.view.Problem;
 import skep.watch.ProjectCheck;
-import skep.watch.SteppedWatch;
 import skep.watch.SwarmView;
 
 /// The live view of a dashboard that stays open during a whole simulation. Whenever the swarm has

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.client.RouteInfo;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.StacksApi;
+import skep.common.watch.SwarmWatch;
 import skep.shell.CommandsForTests;
 import skep.shell.Views;
 import skep.shell.line.Completer;
@@ -23,7 +24,6 @@ import skep.shell.line.Names;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
-import skep.watch.SwarmWatch;
 
 /// What the shell announces, shows and completes of a project.
 final class ProjectNewsTest {

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
+import skep.common.watch.SteppedWatch;
 import skep.model.ModelJson;
 import skep.shell.FakeDaemon;
 import skep.shell.Views;
-import skep.watch.SteppedWatch;
 
 final class FirstRowsTest {
   @Test

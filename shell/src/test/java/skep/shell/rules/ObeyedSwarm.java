@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Pacer;
-import skep.common.SwarmViews;
+import skep.common.watch.SwarmViews;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.shell.ClientApi;
 import skep.shell.Operator;

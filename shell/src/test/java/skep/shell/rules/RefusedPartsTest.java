@@ -21,8 +21,8 @@ import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.watch.SteppedWatch;
 import skep.view.Problem;
-import skep.watch.SteppedWatch;
 import skep.watch.ViewPart;
 
 /// Neither a command nor the dashboard reports a part of the swarm as healthy if it could not read

@@ -25,9 +25,9 @@ import skep.client.ApiException;
 import skep.client.StackRead;
 import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.watch.SwarmWatch;
 import skep.shell.context.DaemonApi;
 import skep.shell.user.SampleKeys;
-import skep.watch.SwarmWatch;
 
 /// Over SSH each request costs a round trip, so their number must not follow the project's size.
 final class UpRequestsTest {

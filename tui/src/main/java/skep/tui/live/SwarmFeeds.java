@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
+import skep.common.watch.SwarmWatch;
 import skep.tui.lists.DashUser;
 import skep.tui.lists.RecordedData.RecordQuery;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DemoMode;
-import skep.watch.SwarmWatch;
 
 /// Everything that the dashboard reads from one swarm. Another swarm gets new feeds.
 final class SwarmFeeds implements AutoCloseable {

@@ -1,4 +1,4 @@
-package skep.watch;
+package skep.common.watch;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +12,7 @@ import skep.client.ApiClient.LineHandler;
 import skep.client.SwarmStatus;
 import skep.model.ModelJson;
 import skep.view.SwarmObjects;
+import skep.watch.SwarmView;
 import skep.watch.SwarmView.SwarmNews;
 
 /// Watcher that keeps a [SwarmView] up to date, also through a recovery or a restore of the swarm.

@@ -1,15 +1,20 @@
-package skep.common;
+package skep.common.watch;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import skep.client.SwarmStatus;
+import skep.common.Api;
+import skep.common.ApiRead;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.Task;
 import skep.watch.SwarmView;
-import skep.watch.ViewReader;
 
 /// Reads the view from which `status`, `why` and `doctor` take their problems, in one round trip.
 /// [ViewReader] has the rules, which the dashboard follows too.

@@ -1,4 +1,4 @@
-package skep.watch;
+package skep.common.watch;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +12,8 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopySize;
 import skep.view.OldCopy;
+import skep.watch.SwarmData;
+import skep.watch.ViewPart;
 
 /// Reads the volumes and pushed images for a [SwarmWatch]. A node walks a volume's files to measure
 /// it, so sizes are requested rarely and in the background. Used by one thread.

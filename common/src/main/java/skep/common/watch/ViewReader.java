@@ -1,4 +1,4 @@
-package skep.watch;
+package skep.common.watch;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,8 +21,11 @@ import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.VolumeInfo;
 import skep.view.SwarmObjects;
+import skep.watch.SwarmData;
+import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
+import skep.watch.ViewPart;
 
 /// Reads the [parts][ViewPart] of a [SwarmView], once for a command and repeatedly for a
 /// [SwarmWatch]. All interfaces therefore follow the same rules:

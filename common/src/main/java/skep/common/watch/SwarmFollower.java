@@ -1,4 +1,4 @@
-package skep.watch;
+package skep.common.watch;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +34,7 @@ import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
+import skep.watch.ViewPart;
 
 /// The requests of a [SwarmWatch], one heartbeat at a time. It reads all objects, follows the
 /// daemon's stream of changes, and polls what causes no events. It has no thread and never sleeps,

@@ -1,4 +1,4 @@
-package skep.watch;
+package skep.common.watch;
 
 import java.time.Instant;
 import java.time.InstantSource;
@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
+import skep.watch.SwarmView;
 import skep.watch.SwarmView.SwarmNews;
 
 /// A [SwarmWatch] without threads, whose heartbeats the caller makes.
