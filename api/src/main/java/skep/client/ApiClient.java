@@ -25,6 +25,7 @@ import skep.client.ServiceCreated.ServiceUpdated;
 import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
+import skep.model.SkepVersion;
 
 /// Client of one daemon, with one connection per call. Every call blocks until the daemon answers,
 /// refuses ({@link ApiException}) or cannot be reached ({@link UnreachableException}).
@@ -47,6 +48,9 @@ public final class ApiClient implements SwarmReads {
   /// Header of a change: who the client says that it is, URL-encoded. For the history only.
   public static final String PERSON = "Skep-Person";
 
+  /// Header with the sender's [SkepVersion]. Clients and daemons before 0.11.0 do not send it.
+  public static final String VERSION = "Skep-Version";
+
   private static final int PERSON_CHARS_MAX = 100;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -66,6 +70,7 @@ public final class ApiClient implements SwarmReads {
   private final Duration connectTimeout;
   private final Duration timeout;
   private final String person;
+  private final CallGuard guard;
 
   private ApiClient(
       String name,
@@ -74,8 +79,10 @@ public final class ApiClient implements SwarmReads {
       boolean isUnix,
       Duration connectTimeout,
       Duration timeout,
-      String person) {
-    this.person = person;
+      String person,
+ CallGuard guard) {
+ this.person = person;
+ this.guard = guard;
     this.name = name;
     this.hint = hint;
     this.dialer = dialer;
@@ -97,8 +104,7 @@ public final class ApiClient implements SwarmReads {
         DaemonDialer.unix(socket),
         true,
         CONNECT_TIMEOUT,
-        DEFAULT_TIMEOUT,
-        "");
+        DEFAULT_TIMEOUT, "", CallGuard.NONE);
   }
 
   /// A client of a daemon that is reached through `dialer`.
@@ -106,30 +112,35 @@ public final class ApiClient implements SwarmReads {
   /// @param name of the daemon, for messages
   /// @param hint what to do when the daemon does not answer
   public static ApiClient over(String name, String hint, DaemonDialer dialer) {
-    return new ApiClient(name, () -> hint, dialer, false, CONNECT_TIMEOUT, DEFAULT_TIMEOUT, "");
+    return new ApiClient(name, () -> hint, dialer, false, CONNECT_TIMEOUT, DEFAULT_TIMEOUT, "", CallGuard.NONE);
   }
 
   /// The same client with another limit for a whole response.
   public ApiClient withTimeout(Duration timeout) {
-    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, person);
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, person, guard);
   }
 
   /// The same client with another limit for connecting. A connection that has to log in over SSH
   /// first takes longer.
   public ApiClient withConnectTimeout(Duration connectTimeout) {
-    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, person);
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, person, guard);
   }
 
   /// The same client, whose changes the history lists with this name; empty: with none.
   public ApiClient withPerson(String person) {
     var sent = person.substring(0, Math.min(person.length(), PERSON_CHARS_MAX));
-    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, sent);
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, sent, guard);
   }
 
   /// The same client, which opens its connections through a wrapper of its dialer.
   public ApiClient withDialer(UnaryOperator<DaemonDialer> wrapper) {
     return new ApiClient(
-        name, hint, wrapper.apply(dialer), isUnix, connectTimeout, timeout, person);
+        name, hint, wrapper.apply(dialer), isUnix, connectTimeout, timeout, person, guard);
+  }
+
+  /// The same client, which passes each call through this guard instead of its previous one.
+  public ApiClient withGuard(CallGuard guard) {
+    return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, person, guard);
   }
 
   /// What to do when the daemon does not answer.
@@ -214,7 +225,7 @@ public final class ApiClient implements SwarmReads {
     boolean opened = false;
     try {
       var reader = call.open();
-      refuseErrors(reader.status(), reader.status() >= 400 ? new String(reader.body(), UTF_8) : "");
+      check(call.request, head(reader));
       call.watchdog.extend(STREAM_SILENCE);
       opened = true;
       return new LineStream(call, reader, handler);
@@ -229,6 +240,7 @@ public final class ApiClient implements SwarmReads {
 
   /// Opens a byte stream to a handler on a node of the swarm. The caller closes it.
   public TransferStream transfer(TransferRequest request) {
+    guard.beforeWrite(this, TransferRequest.PATH);
     var call =
         new Call(
             new Request("POST", TransferRequest.PATH, ModelJson.write(request), ""),
@@ -236,11 +248,7 @@ public final class ApiClient implements SwarmReads {
     boolean opened = false;
     try {
       var reader = call.open();
-      var error = reader.status() >= 400 ? new String(reader.body(), UTF_8) : "";
-      if (reader.status() == 404 && ApiException.of(404, error).kind().isEmpty()) {
-        throw new ApiException(501, "transfers need a newer version of skep at " + name, "", "");
-      }
-      refuseErrors(reader.status(), error);
+      check(call.request, head(reader));
       call.watchdog.close();
       var connection = new StreamConnection(reader.stream(), call.connection.out(), call::close);
       var stream =
@@ -259,26 +267,50 @@ public final class ApiClient implements SwarmReads {
   }
 
   private ApiAnswer call(Request request) {
+    if (!request.method().equals("GET")) {
+      guard.beforeWrite(this, request.path());
+    }
     return response(new Call(request));
   }
 
-  private static ApiAnswer response(Call call) {
+  private ApiAnswer response(Call call) {
+    ApiAnswer response;
     try (call) {
       try {
         var reader = call.open();
-        var response = new ApiAnswer(reader.status(), reader.headers(), reader.body());
-        refuseErrors(response.status(), response.status() >= 400 ? response.body() : "");
-        return response;
+        response = new ApiAnswer(reader.status(), reader.headers(), reader.body());
       } catch (IOException e) {
         throw call.unreachable(e);
       }
     }
+    check(call.request, response);
+    return response;
   }
 
-  private static void refuseErrors(int status, String body) {
-    if (status >= 400) {
-      throw ApiException.of(status, body);
+  /// Returns the response of a stream, with a body only if it is a refusal.
+  private static ApiAnswer head(HttpReader reader) throws IOException {
+    var body = reader.status() >= 400 ? reader.body() : new byte[0];
+    return new ApiAnswer(reader.status(), reader.headers(), body);
+  }
+
+  private void check(Request request, ApiAnswer response) {
+    guard.afterResponse(this, request.method(), request.path(), response);
+    if (response.status() >= 400) {
+      throw ApiException.of(response.status(), response.body());
     }
+  }
+
+  /// Sees each call of a client, and may fail it with an [ApiException]. Any thread may call it.
+  public interface CallGuard {
+    /// The guard of a new client, which refuses nothing.
+    CallGuard NONE = new CallGuard() {};
+
+    /// Called before a request that is not a GET is sent.
+    default void beforeWrite(ApiClient client, String pathAndQuery) {}
+
+    /// Called with each response, also with a refusal. The body of a stream is left out.
+    default void afterResponse(
+        ApiClient client, String method, String pathAndQuery, ApiAnswer response) {}
   }
 
   record Request(String method, String path, String body, String requestId, String registryAuth) {
@@ -296,6 +328,7 @@ public final class ApiClient implements SwarmReads {
       var head = new StringBuilder(256);
       head.append(method).append(' ').append(path).append(" HTTP/1.1\r\n");
       head.append("Host: skep\r\nConnection: close\r\n").append(SCOPE).append(": swarm\r\n");
+      head.append(VERSION).append(": ").append(SkepVersion.CURRENT).append("\r\n");
       if (!requestId.isEmpty()) {
         head.append(REQUEST_ID).append(": ").append(requestId).append("\r\n");
       }

@@ -42,8 +42,8 @@ import skep.view.QuorumText;
 /// @param writable whether writes are acknowledged
 /// @param warnings the text of each problem in `health`, followed by advice
 /// @param managers by raft id
-/// @param capacity absent when no manager answers, and from earlier versions
-/// @param health absent when no manager answers, and from earlier versions
+/// @param capacity absent when no manager answers
+/// @param health absent when no manager answers
 @Json
 public record SwarmStatus(
     @Json.Property("ClusterID") String clusterId,
@@ -81,7 +81,7 @@ public record SwarmStatus(
   /// @param problems the part of the list of problems that only managers can see
   /// @param waitingNotices that the webhook has not received yet; absent without a webhook
   /// @param releases that can be blamed for trouble
-  /// @param listsReleases false from earlier versions
+  /// @param listsReleases always true; clients of 0.10.0 ignore `releases` without it
   /// @param sharedHosts services whose replicas could be spread
   /// @param clusters of services, with their members
   @Json

@@ -38,14 +38,12 @@ public final class VolumeBackups {
   public static final String DISCARD = "backup.discard";
 
   /// The client sends a {@link RestoreSpec} as text, whose source is a single file. The node writes
-  /// that file unless it has data or is mounted, and sends an empty text. Needs
-  /// [skep.model.Feature#FILE_BACKUPS].
+  /// that file unless it has data or is mounted, and sends an empty text.
   public static final String RESTORE_FILE = "backup.restore-file";
 
   /// Runs restic for a client. The client sends restic's stdin as text. The node sends restic's
   /// stdout in chunks, each prefixed with its length in four bytes, and ends them with an empty
-  /// chunk. It then sends restic's exit code and stderr as texts. Needs
-  /// [skep.model.Feature#RESTIC_RUNS].
+  /// chunk. It then sends restic's exit code and stderr as texts.
   public static final String RESTIC = "backup.restic";
 
   /// Parameter of [#RESTIC]: [BackupStarted#runId].
@@ -137,7 +135,7 @@ public final class VolumeBackups {
   ///   if the whole archive is its content
   /// @param bound the volumes to create first, with the options that bind them to a host directory
   /// @param emptied directories that are restored without their content, as `VOLUME/PATH` with the
-  ///   volume's name in the backup; needs [skep.model.Feature#NESTED_RESTORES]
+  ///   volume's name in the backup
   @Json
   public record RestoreSpec(
       @Json.Property("Snapshot") String snapshot,

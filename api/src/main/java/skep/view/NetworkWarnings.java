@@ -45,18 +45,15 @@ public final class NetworkWarnings {
     if (fitting >= mtu || network.members().size() < 2) {
       return Optional.empty();
     }
-    boolean clampsTcp = node.description().level() >= Feature.NETWORK_MTU.level();
+    
     return Optional.of(
         new NetworkWarning(
-            "network %s has MTU %d, but the routes of %s carry only %d: %s"
+            "network %s has MTU %d, but the routes of %s carry only %d: TCP adapts, larger UDP packets may be lost"
                 .formatted(
                     network.name(),
                     mtu,
                     node.name(),
-                    fitting,
-                    clampsTcp
-                        ? "TCP adapts, larger UDP packets may be lost"
-                        : "large transfers may stall"),
+                    fitting),
             "raise the MTU of that host's link, or create the network again "
                 + (network.hasIpv6() && fitting < NetworkMtu.IPV6_MIN
                     ? "without IPv6"

@@ -512,7 +512,7 @@ public final class ProblemList {
         .anyMatch(row -> isUnwell(row) && awaitedServices(row).isEmpty());
   }
 
-  /// Judges a manager by its row in the status, because earlier daemons report no problems.
+  /// Judges a manager by its row in the status, because no manager has reported problems.
   private void manager(Manager manager) {
     var left = manager.certificateExpires().map(end -> Duration.between(now, end));
     if (manager.voter() && !manager.reachable()) {

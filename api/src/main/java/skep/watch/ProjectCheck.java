@@ -296,7 +296,7 @@ public final class ProjectCheck {
                 VolumeProtection.of(item, paths, nodes, covered.contains(item.name()), now)));
       }
     }
-    new ValueProtection(project.name(), services, data).gap(swarm).ifPresent(lines::add);
+    new ValueProtection(project.name(), services, data).gap().ifPresent(lines::add);
     lines.forEach(sheet::add);
     if (services.stream().anyMatch(it -> it.labels().containsKey(ComposeLabels.OMITS_BACKUPS))) {
       var text = "the deployed files omit the backup settings that a restore needs: put them back";

@@ -37,10 +37,10 @@ public record SwarmReports(
     reported = List.copyOf(reported);
   }
 
-  /// With the problems of `status`, or with its managers if an earlier version has sent it.
+  /// With the problems of `status`, or with its managers if no manager has judged them.
   public SwarmReports with(SwarmStatus status) {
     var unjudged = status.health().isPresent() ? List.<Manager>of() : status.managers();
-    var suspects = status.health().filter(it -> it.listsReleases()).map(it -> it.releases());
+    var suspects = status.health().map(it -> it.releases());
     var problems = new ArrayList<>(status.problems());
     noLeader(status).ifPresent(problems::add);
     return new SwarmReports(unjudged, ports, routes, networks, data, problems, suspects);

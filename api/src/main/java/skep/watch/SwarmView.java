@@ -110,12 +110,20 @@ public record SwarmView(
     /// No connection: the view shows the last known state.
     ///
     /// @param why for people
-    /// @param isAnswered whether a daemon answers but refuses, for example outside of a swarm
     /// @param attempt number of attempts since the last response, from 1
     /// @param since time of the last response
     /// @param next time of the next attempt
-    record Lost(String why, boolean isAnswered, int attempt, Instant since, Instant next)
+    record Lost(String why, LossKind kind, int attempt, Instant since, Instant next)
         implements DaemonConnection {}
+
+    /// Why a connection is [Lost].
+    enum LossKind {
+      UNREACHABLE,
+      /// A daemon answers but refuses, for example outside of a swarm.
+      REFUSED,
+      /// The daemon must be upgraded, and the reason says how.
+      TOO_OLD
+    }
   }
 
   /// New information about the swarm.

@@ -18,7 +18,7 @@ record ValueProtection(String project, List<Service> services, ProjectData data)
 
   /// Returns a gap if the project's backups lack variables or secrets. The result is empty if no
   /// planned backup has been made, because each volume's own line reports that.
-  Optional<StatusEntry> gap(SwarmView swarm) {
+  Optional<StatusEntry> gap() {
     var backups =
         data.items().stream()
             .filter(ProjectData.DataItem::needsBackup)
@@ -35,10 +35,7 @@ record ValueProtection(String project, List<Service> services, ProjectData data)
       return Optional.empty();
     }
     if (backups.stream().anyMatch(this::isInProjectRepository)) {
-      int level = Feature.PROJECT_VALUES.level();
-      var nodes = swarm.objects().nodes().values().stream();
-      boolean isOld = nodes.anyMatch(node -> node.description().level() < level);
-      var next = isOld ? "skep bootstrap apply" : "skep backup -p " + project;
+      var next = "skep backup -p " + project;
       return gap(unsaved.map(it -> String.join("; ", it)).orElse(ALL), next);
     }
     var next =

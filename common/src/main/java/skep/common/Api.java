@@ -63,8 +63,11 @@ public interface Api {
 
   /// Whether a request that is not a GET changes nothing.
   static boolean isQuestion(ApiPath path) {
-    return path.toString()
-        .matches(
+    return isQuestion(path.toString());
+  }
+
+  static boolean isQuestion(String pathAndQuery) {
+    return pathAndQuery.matches(
             "/skep/(mount-sources|registry-pull|images/resolve|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
   }
 
@@ -89,6 +92,12 @@ public interface Api {
   /// Opens a stream of bulk data to a handler on a node.
   default TransferStream transfer(TransferRequest request) {
     throw new ApiException(501, "this connection carries no transfers", "", "");
+  }
+
+  /// Returns this connection for a command that also works with a daemon that [VersionCheck]
+  /// refuses.
+  default Api acceptingAnyVersion() {
+    return this;
   }
 
   /// Whether the daemon is this machine's.

@@ -72,10 +72,6 @@ public final class ApiRead<T> {
   }
 
   ApiRead<T> orElse(T fallback) {
-    return orElseGet(_ -> fallback);
-  }
-
-  ApiRead<T> orElseGet(Function<ApiException, T> meaning) {
-    return new ApiRead<>(target, postedBody, parser, meaning);
+    return new ApiRead<>(target, postedBody, parser, _ -> fallback);
   }
 }

@@ -36,7 +36,7 @@ public final class ApiWrite<T> {
 
   /// Returns this request with an optional result, which is empty for a 404.
   public ApiWrite<Optional<T>> ifFound() {
-    return map(Optional::of).orElseGet(_ -> Optional.empty());
+    return new ApiWrite<>(target, postedBody, parser.andThen(Optional::of), _ -> Optional.empty());
   }
 
   /// Sends the request without an [Api].
@@ -58,9 +58,5 @@ public final class ApiWrite<T> {
 
   <R> ApiWrite<R> map(Function<T, R> mapper) {
     return new ApiWrite<>(target, postedBody, parser.andThen(mapper), notFound.andThen(mapper));
-  }
-
-  ApiWrite<T> orElseGet(Function<ApiException, T> meaning) {
-    return new ApiWrite<>(target, postedBody, parser, meaning);
   }
 }

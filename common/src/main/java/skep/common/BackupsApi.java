@@ -17,12 +17,7 @@ public final class BackupsApi {
 
   public static ApiRead<VolumeBackup> get(String volume) {
     return CallPath.of("skep", "volume-backups", volume)
-        .one(VolumeBackup.class)
-        .orElseGet(
-            NewerManagers.orSay(
-                volume.equals(VolumeBackup.OF_SWARM)
-                    ? "the swarm's version of skep cannot back up to a repository"
-                    : "the swarm's version of skep does not back up volumes"));
+        .one(VolumeBackup.class);
   }
 
   /// @param isDump whether the backup is a dump; empty: the stored plan decides
@@ -52,26 +47,22 @@ public final class BackupsApi {
 
   public static ApiWrite<String> resumeRetention(String volume) {
     return CallPath.of("skep", "volume-backups", volume, "hold")
-        .delete()
-        .orElseGet(NewerManagers.know("--resume-retention"));
+        .delete();
   }
 
   public static ApiWrite<BackupStarted> verify(String volume, BackupRequest request) {
     return CallPath.of("skep", "volume-backups", volume, "verify")
-        .post(request, BackupStarted.class)
-        .orElseGet(NewerManagers.know("`volume verify`"));
+        .post(request, BackupStarted.class);
   }
 
   public static ApiWrite<String> planVerification(String volume, BackupRequest plan) {
     return CallPath.of("skep", "volume-backups", volume, "verify-plan")
-        .post(plan)
-        .orElseGet(NewerManagers.know("`volume verify`"));
+        .post(plan);
   }
 
   public static ApiWrite<BackupStarted> restic(String volume, BackupRequest request) {
     return CallPath.of("skep", "volume-backups", volume, "restic")
-        .post(request, BackupStarted.class)
-        .orElseGet(NewerManagers.know("this command"));
+        .post(request, BackupStarted.class);
   }
 
   public static ApiWrite<RepositoryTicket> ticket(String volume, BackupRequest request) {
@@ -83,13 +74,12 @@ public final class BackupsApi {
     return CallPath.of("skep", "volume-backups", volume, "file").post(result);
   }
 
-  /// Asks why these services could not run on the node. The result is empty if they could, or if
-  /// the leader is too old to tell.
+  /// Asks why these services could not run on the node. The result is empty if they could.
   public static ApiWrite<Optional<String>> restoreRefusal(
       String nodeId, List<ServiceSpec> services) {
     return CallPath.of("skep", "restore-nodes", nodeId)
         .post("{\"Services\":%s}".formatted(ModelJson.write(services)))
         .map(body -> ModelJson.readList(String.class, body).stream().findFirst())
-        .orElseGet(_ -> Optional.empty());
+        ;
   }
 }

@@ -17,7 +17,6 @@ import skep.text.Value;
 public final class ImagesApi {
   private ImagesApi() {}
 
-  /// An older daemon responds with 404.
   public static ApiRead<List<ImageUse>> list() {
     return CallPath.of("skep", "images").list(ImageUse.class);
   }
@@ -45,14 +44,13 @@ public final class ImagesApi {
     return CallPath.of("skep", "images").with("name", name).with("stack", stack).delete();
   }
 
-  /// The list is empty for an older daemon, which does not resolve tags.
   public static ApiRead<List<ResolvedImage>> resolve(
       List<TaggedImage> images, boolean ignoresPushed) {
     return CallPath.of("skep", "images", "resolve")
         .flag("registry", ignoresPushed)
         .query(new ResolveImages(images))
         .map(body -> ModelJson.readList(ResolvedImage.class, body))
-        .orElse(List.of());
+        ;
   }
 
   /// Asks the leader to send the node the swarm's registry login for the image, if there is one.
@@ -62,25 +60,21 @@ public final class ImagesApi {
 
   public static ApiRead<List<RegistryLogin>> logins() {
     return CallPath.of("skep", "registries")
-        .list(RegistryLogin.class)
-        .orElseGet(NewerManagers.know("registry logins"));
+        .list(RegistryLogin.class);
   }
 
   public static ApiWrite<Value> login(Value login) {
     return CallPath.of("skep", "registries")
         .post(login)
-        .map(JsonText::read)
-        .orElseGet(NewerManagers.know("registry logins"));
+        .map(JsonText::read);
   }
 
   public static ApiWrite<String> logout(String registry) {
     return CallPath.of("skep", "registries", registry)
-        .delete()
-        .orElseGet(NewerManagers.know("registry logins"));
+        .delete();
   }
 
-  /// The result is empty for an older daemon.
-  public static ApiWrite<Optional<CheckedLogins>> checkLogins() {
-    return CallPath.of("skep", "registry-check").post("{}", CheckedLogins.class).ifFound();
+  public static ApiWrite<CheckedLogins> checkLogins() {
+    return CallPath.of("skep", "registry-check").post("{}", CheckedLogins.class);
   }
 }

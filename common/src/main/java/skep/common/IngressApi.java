@@ -44,16 +44,14 @@ public final class IngressApi {
 
   public static ApiRead<List<MaintenanceInfo>> maintenance() {
     return CallPath.of("skep", "maintenance")
-        .list(MaintenanceInfo.class)
-        .orElseGet(NewerManagers.know("maintenance"));
+        .list(MaintenanceInfo.class);
   }
 
   public static ApiWrite<String> beginMaintenance(
       String name, boolean isProject, MaintenanceSpec spec) {
     return CallPath.of("skep", "maintenance", name)
         .flag("project", isProject)
-        .post(spec)
-        .orElseGet(NewerManagers.know("maintenance"));
+        .post(spec);
   }
 
   public static ApiWrite<String> endMaintenance(String name) {

@@ -94,7 +94,7 @@ public final class ManagersApi {
   }
 
   public static ApiRead<String> rehearsalState() {
-    return CallPath.of("skep", "rehearsal-state").text().orElseGet(NewerManagers.know("rehearse"));
+    return CallPath.of("skep", "rehearsal-state").text();
   }
 
   /// @param type the daemon's `MemberState`, which this module cannot import

@@ -13,8 +13,7 @@ public final class MovesApi {
 
   public static ApiRead<List<VolumeMove>> list() {
     return CallPath.of("skep", "volume-moves")
-        .list(VolumeMove.class)
-        .orElseGet(NewerManagers.orSay("the swarm's version of skep cannot copy volumes"));
+        .list(VolumeMove.class);
   }
 
   public static ApiRead<VolumeMove> get(String id) {

@@ -40,8 +40,7 @@ public final class NodesApi {
   public static ApiRead<List<NodeDisks>> disks(Optional<String> name) {
     return CallPath.of("skep", "disks")
         .withIfPresent("node", name)
-        .list(NodeDisks.class)
-        .orElseGet(NewerManagers.know("node df"));
+        .list(NodeDisks.class);
   }
 
   public static ApiWrite<String> announceRestart(String id, Duration gracePeriod) {
@@ -54,9 +53,9 @@ public final class NodesApi {
     return CallPath.of("skep", "nodes", id, "rejoin-ticket").post("");
   }
 
-  /// Lists the hosts that `skep bootstrap` manages. The list is empty for an older daemon.
+  /// Lists the hosts that `skep bootstrap` manages. 
   public static ApiRead<HostList> hosts() {
-    return CallPath.of("skep", "hosts").one(HostList.class).orElse(HostList.EMPTY);
+    return CallPath.of("skep", "hosts").one(HostList.class);
   }
 
   public static ApiWrite<String> storeHosts(HostList hosts) {

@@ -69,13 +69,6 @@ public final class Retries {
     }
   }
 
-  /// One request, which may be sent several times.
-  @FunctionalInterface
-  interface Attempt<T> {
-    /// @param isInDoubt whether an earlier attempt may have been carried out
-    T send(boolean isInDoubt);
-  }
-
   Retries(
       Pacer pacer, Duration timeout, BooleanSupplier hasReachedLeader, Consumer<String> warnings) {
     this.pacer = pacer;
@@ -121,12 +114,12 @@ public final class Retries {
   /// Returns the response to the request. After the timeout it throws the last failure.
   ///
   /// @throws UnknownOutcome instead of a failure that does not tell the result of a write
-  <T> T send(boolean isWrite, Attempt<T> attempt) {
+  <T> T send(boolean isWrite, Supplier<T> request) {
     var start = pacer.now();
     boolean isInDoubt = false;
     for (int failures = 0; ; failures++) {
       try {
-        return attempt.send(isInDoubt);
+        return request.get();
       } catch (ApiException | UnreachableException | SlowNode failure) {
         if (IS_OFF.isBound() || (failures == 0 && Thread.currentThread().isInterrupted())) {
           throw failure;

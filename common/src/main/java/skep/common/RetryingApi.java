@@ -34,7 +34,7 @@ public final class RetryingApi implements Api {
   private static final Pattern ROLLBACK =
       Pattern.compile("/skep/stacks/[^/?]+/rollback\\?(to=\\d+)");
 
-  /// Daemons of all versions tell these two causes only by their texts.
+  /// A daemon tells these two causes only by their texts.
   private static final Pattern SLOW = Pattern.compile("the (node|engine) did not answer within");
 
   private static final String NO_SESSION = "the node is not connected to the leader";
@@ -51,7 +51,7 @@ public final class RetryingApi implements Api {
 
   @Override
   public String get(ApiPath path) {
-    return retries.send(false, _ -> api.get(path));
+    return retries.send(false, () -> api.get(path));
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class RetryingApi implements Api {
     var _ =
         retries.send(
             false,
-            _ -> {
+            () -> {
               api.prefetch(paths);
               return true;
             });
@@ -125,13 +125,11 @@ public final class RetryingApi implements Api {
     try {
       return retries.send(
           isWrite,
-          isInDoubt -> {
+          () -> {
             try {
               return request.get();
             } catch (ApiException e) {
-              if (isInDoubt && VersionConflicts.isConflict(e) && mayForgetDeployments()) {
-                throw new UnknownOutcome(e);
-              }
+              
               var node = slowNode.apply(e);
               throw node.isEmpty() ? e : new SlowNode(node, e);
             }
@@ -141,14 +139,6 @@ public final class RetryingApi implements Api {
     }
   }
 
-  /// Once its log has dropped a request's id, an earlier version refuses the repetition as
-  /// outdated. A new plan would then deploy a second time.
-  private boolean mayForgetDeployments() {
-    return nodes().stream()
-        .filter(Node::isManagerOrToBe)
-        .anyMatch(node -> node.description().level() < Feature.DEPLOYMENT_REQUESTS.level());
-  }
-
   /// After the timeout, a slow node's entry has its error, so that guards stay closed.
   private String askNodes(Supplier<String> request) {
     var responses = new LinkedHashMap<String, NodeSources>();
@@ -156,7 +146,7 @@ public final class RetryingApi implements Api {
       var _ =
           retries.send(
               false,
-              _ -> {
+              () -> {
                 for (var each : ModelJson.readList(NodeSources.class, request.get())) {
                   responses.merge(each.nodeId(), each, (old, now) -> old.mayRecover() ? now : old);
                 }
@@ -196,7 +186,7 @@ public final class RetryingApi implements Api {
 
   @Override
   public LineFeed stream(ApiPath path) {
-    return retries.send(false, _ -> api.stream(path));
+    return retries.send(false, () -> api.stream(path));
   }
 
   @Override

@@ -9,18 +9,16 @@ import skep.text.GoDuration;
 /// The routes about the stored versions of a service or a stack.
 ///
 /// @param noun `service` or `stack`
-/// @param feature what the user calls these versions: `releases`
-public record RevisionsApi(String noun, String name, String feature) {
+public record RevisionsApi(String noun, String name) {
   /// Lists the revisions, oldest first.
   public ApiRead<List<RevisionInfo>> list() {
     return CallPath.of("skep", noun + "s", name, "revisions")
-        .list(RevisionInfo.class)
-        .orElseGet(NewerManagers.know(feature));
+        .list(RevisionInfo.class);
   }
 
   /// Requests the changes that a rollback would make.
   public ApiRead<StackChanges> preview(long revision) {
-    return rollbackTo(revision).one(StackChanges.class).orElseGet(NewerManagers.know(feature));
+    return rollbackTo(revision).one(StackChanges.class);
   }
 
   /// @param urlTimeout how long the rollback's URLs may take to respond

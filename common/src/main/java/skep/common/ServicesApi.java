@@ -73,7 +73,7 @@ public final class ServicesApi {
   }
 
   /// Lists the nodes on which the service's slots have left data without a home, in slot order. The
-  /// list is empty for an older daemon.
+  /// list is empty for an unknown service.
   public static ApiRead<List<SlotNode>> lastNodes(String id) {
     return CallPath.of("skep", "services", id, "last-nodes").list(SlotNode.class).orElse(List.of());
   }
@@ -82,7 +82,8 @@ public final class ServicesApi {
     return CallPath.of("skep", "services", id, "data-warnings").list(DataWarning.class);
   }
 
-  /// The list is empty for an older daemon.
+  /// The list is empty for a daemon without this route, because `skep bootstrap` reads it before it
+  /// upgrades a single host from any release.
   public static ApiRead<List<ClusterInfo>> clusters() {
     return CallPath.of("skep", "clusters").list(ClusterInfo.class).orElse(List.of());
   }
@@ -92,21 +93,16 @@ public final class ServicesApi {
   }
 
   public static ApiRead<List<SavedLogs>> savedLogs(List<String> names) {
-    return saved(names).list(SavedLogs.class).orElseGet(noSavedLogs());
+    return saved(names).list(SavedLogs.class);
   }
 
   public static ApiWrite<List<SavedLogs>> purgeLogs(List<String> names) {
     return saved(names)
         .delete()
-        .map(body -> ModelJson.readList(SavedLogs.class, body))
-        .orElseGet(noSavedLogs());
+        .map(body -> ModelJson.readList(SavedLogs.class, body));
   }
 
   private static CallPath saved(List<String> names) {
     return CallPath.of("skep", "saved-logs").with(SavedLogs.PARAMETER, String.join(",", names));
-  }
-
-  private static <T> Function<ApiException, T> noSavedLogs() {
-    return NewerManagers.orSay("the swarm's leader runs an earlier skep, which saves no logs");
   }
 }

@@ -43,7 +43,7 @@ public final class StackRequest {
   }
 
   public ApiWrite<StackChanges> write(String document) {
-    return target.post(document, StackChanges.class).orElseGet(StackRequest::explained);
+    return target.post(document, StackChanges.class);
   }
 
   /// Requests the changes that the leader would make, as a dry run.
@@ -52,15 +52,6 @@ public final class StackRequest {
         .flag("dryRun", true)
         .query(document)
         .map(body -> ModelJson.read(StackChanges.class, body))
-        .orElseGet(StackRequest::explained);
-  }
-
-  private static StackChanges explained(ApiException refusal) {
-    throw NewerManagers.isUnknownRoute(refusal)
-        ? new UserError(
-            Exit.FAILED,
-            "the leader's version of skep does not know stacks",
-            "upgrade the managers first; nothing was changed")
-        : refusal;
+        ;
   }
 }

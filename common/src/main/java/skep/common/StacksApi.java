@@ -24,61 +24,43 @@ public final class StacksApi {
     return Map.of("label", List.of(ClusterObject.STACK_LABEL + "=" + stack));
   }
 
-  /// The result is empty if the managers are too old to store deployments.
-  public static ApiRead<Optional<StackState>> state(String stack) {
-    return CallPath.of("skep", "stacks", stack).one(StackState.class).ifFound();
-  }
-
-  public static ApiRead<StackState> requiredState(String stack) {
+  public static ApiRead<StackState> state(String stack) {
     return CallPath.of("skep", "stacks", stack)
-        .one(StackState.class)
-        .orElseGet(NewerManagers.know("deployments"));
+        .one(StackState.class);
   }
 
-  /// Lists the revisions, oldest first. An older daemon responds with 404, as it does for an
-  /// unknown stack.
+  /// Lists the revisions, oldest first. The daemon responds with 404 for an unknown stack.
   public static ApiRead<List<RevisionInfo>> revisions(String stack) {
     return CallPath.of("skep", "stacks", stack, "revisions").list(RevisionInfo.class);
   }
 
-  /// An older daemon responds with 404.
   public static ApiRead<List<StackOrigin>> origins() {
     return CallPath.of("skep", "stack-origins").list(StackOrigin.class);
   }
 
-  /// The result has no variables if the swarm is too old to store them.
   public static ApiRead<ProjectVariables> variables(String stack) {
     return CallPath.of("skep", "stacks", stack, "variables")
         .one(ProjectVariables.class)
-        .orElse(ProjectVariables.none(stack));
-  }
-
-  public static ApiRead<ProjectVariables> editableVariables(String stack) {
-    return variables(stack)
-        .orElseGet(
-            NewerManagers.orSay("this swarm's version of skep cannot store a project's variables"));
+        ;
   }
 
   public static ApiRead<List<ProjectSource>> sources(String stack) {
     return CallPath.of("skep", "stacks", stack, "sources").list(ProjectSource.class);
   }
 
-  /// The list is empty for an older daemon.
-  ///
   /// @param release empty: the services as they are now
   public static ApiRead<List<ServicesSource>> sourcesOfRelease(
       String stack, Optional<Long> release) {
     return CallPath.of("skep", "stacks", stack, "sources")
         .with("of", release.map(Object::toString).orElse("now"))
         .list(ServicesSource.class)
-        .orElse(List.of());
+        ;
   }
 
-  /// The list is empty for an older daemon.
   public static ApiRead<List<KeptImage>> keptImages(String stack) {
     return CallPath.of("skep", "stacks", stack, "kept-images")
         .list(KeptImage.class)
-        .orElse(List.of());
+        ;
   }
 
   public static ApiWrite<String> forgetImages(String stack, List<String> services) {

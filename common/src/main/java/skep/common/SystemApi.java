@@ -62,18 +62,15 @@ public final class SystemApi {
 
   public static ApiRead<ChangeHistory> changes(String name, Optional<Instant> since, int limit) {
     return new CallPath(() -> ChangeHistory.path(name, since, limit))
-        .one(ChangeHistory.class)
-        .orElseGet(NewerManagers.know("history"));
+        .one(ChangeHistory.class);
   }
 
   public static ApiRead<StatsHistory> stats(String name, Instant since, Instant until, int points) {
     return new CallPath(() -> StatsHistory.path(name, since, until, points))
-        .one(StatsHistory.class)
-        .orElseGet(NewerManagers.know("recorded numbers"));
+        .one(StatsHistory.class);
   }
 
-  /// Requests one data point for the last hour, by the manager's clock. An older daemon responds
-  /// with 404.
+  /// Requests one data point for the last hour, by the manager's clock. 
   public static ApiRead<StatsHistory> lastHour(String name) {
     return CallPath.of("skep", "stats", "history")
         .with("name", name)
@@ -81,11 +78,10 @@ public final class SystemApi {
         .one(StatsHistory.class);
   }
 
-  /// The list is empty for an older daemon.
   public static ApiRead<List<Incident>> incidents(long sinceSeconds) {
     return CallPath.of("skep", "stats", "incidents")
         .with("since", sinceSeconds)
         .list(Incident.class)
-        .orElse(List.of());
+        ;
   }
 }

@@ -2,6 +2,7 @@ package skep.common;
 
 import java.util.List;
 import java.util.Optional;
+import skep.client.UserRequests;
 import skep.client.UserRequests.LoginCheck;
 import skep.model.User;
 
@@ -9,13 +10,13 @@ import skep.model.User;
 public final class UsersApi {
   private UsersApi() {}
 
-  /// The result is empty for an older swarm, which has no users.
-  public static ApiRead<Optional<User>> caller() {
-    return CallPath.of("skep", "whoami").one(User.class).ifFound();
+  /// The caller is [UserRequests#OPERATOR] on a node's own socket.
+  public static ApiRead<User> caller() {
+    return CallPath.of("skep", "whoami").one(User.class);
   }
 
   public static ApiRead<List<User>> list() {
-    return CallPath.of("skep", "users").list(User.class).orElseGet(NewerManagers.know("users"));
+    return CallPath.of("skep", "users").list(User.class);
   }
 
   public static ApiWrite<String> store(User user) {
@@ -23,11 +24,10 @@ public final class UsersApi {
   }
 
   public static ApiWrite<String> remove(String name) {
-    return CallPath.of("skep", "users", name).delete().orElseGet(NewerManagers.know("users"));
+    return CallPath.of("skep", "users", name).delete();
   }
 
-  /// The list is empty for an older daemon.
   public static ApiRead<List<LoginCheck>> logins() {
-    return CallPath.of("skep", "logins").list(LoginCheck.class).orElse(List.of());
+    return CallPath.of("skep", "logins").list(LoginCheck.class);
   }
 }

@@ -18,7 +18,7 @@ import skep.model.VolumeInfo.CopySize;
 public final class VolumesApi {
   private VolumesApi() {}
 
-  /// The list is empty for an older daemon, or if a filter names an unknown object.
+  /// The list is empty if a filter names an unknown object.
   public static ApiRead<List<VolumeInfo>> list() {
     return CallPath.of("skep", "volumes").list(VolumeInfo.class).orElse(List.of());
   }
@@ -26,9 +26,7 @@ public final class VolumesApi {
   /// Also lists the single files that can be backed up.
   public static ApiRead<List<VolumeInfo>> withFiles() {
     return CallPath.of("skep", "volumes")
-        .flag("files", true)
-        .list(VolumeInfo.class)
-        .orElse(List.of());
+        .flag("files", true).list(VolumeInfo.class);
   }
 
   /// Responds with 404 if a filter names an unknown object.
@@ -42,8 +40,7 @@ public final class VolumesApi {
 
   public static ApiRead<List<Volume>> homes() {
     return CallPath.of("skep", "volume-homes")
-        .list(Volume.class)
-        .orElseGet(NewerManagers.orSay("the swarm's version of skep does not manage volumes"));
+        .list(Volume.class);
   }
 
   public static ApiRead<List<CopySize>> sizes(Optional<String> name) {

@@ -16,6 +16,7 @@ import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserError;
+import skep.common.VersionCheck;
 import skep.common.WorkingDirectory;
 import skep.common.watch.SwarmWatch;
 import skep.model.User.UserRole;
@@ -313,7 +314,8 @@ final class CurrentContext implements CommandRunner, Swarms {
         console.line(reach.name() + ": " + answered + " answers");
       }
     } catch (ApiException e) {
-      console.warn("note: " + reach.name() + " is in no swarm: " + ApiException.reason(e));
+      var state = VersionCheck.isTooOld(e) ? " needs an upgrade: " : " is in no swarm: ";
+      console.warn("note: " + reach.name() + state + VersionCheck.reason(e));
     } catch (UnreachableException e) {
       throw new UserError(Exit.UNREACHABLE, String.valueOf(e.getMessage()), e.hint());
     }

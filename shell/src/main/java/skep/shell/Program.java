@@ -35,6 +35,7 @@ import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserDirectories;
+import skep.model.SkepVersion;
 import skep.model.User.UserRole;
 import skep.shell.ShellCompletion.DaemonNames;
 import skep.shell.command.CommandContext;
@@ -384,6 +385,7 @@ public final class Program {
   /// learns commands on where there is no daemon.
   static final class TrainingDaemon implements AutoCloseable {
     private static final String LENGTH = "Content-Length: ";
+    private static final String VERSION_LINE = "\r\n" + ApiClient.VERSION + ": " + SkepVersion.CURRENT;
 
     private final ServerSocketChannel server;
     private final Map<String, String> responses = new HashMap<>();
@@ -434,6 +436,7 @@ public final class Program {
       var head =
           "HTTP/1.1 "
               + (body.isEmpty() ? "404 Not Found" : "200 OK")
+              + VERSION_LINE
               + "\r\nSkep-Revision: 1\r\nContent-Type: application/json\r\nContent-Length: "
               + (isStream ? Integer.MAX_VALUE : bytes.length)
               + "\r\n\r\n";

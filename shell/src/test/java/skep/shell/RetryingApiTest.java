@@ -103,16 +103,10 @@ final class RetryingApiTest implements Api {
     assertThat(seconds()).isLessThan(65);
   }
 
-  @Test
-  void an_earlier_manager_that_may_have_dropped_the_id_causes_no_second_plan() {
-    level = 44;
-    script.addAll(List.of("lost", "OUT_OF_SEQUENCE"));
-
-    assertThat(outcome(() -> retrying.post(stack(), "")).exit()).isEqualTo(Exit.TIMED_OUT);
-  }
-
-  @Test
-  void the_wait_for_a_rollout_notes_an_outage_once() {
+  /// Without the route for progress, the wait polls the service.
+  @ParameterizedTest
+  @CsvSource({"/skep/progress", "/services/s1"})
+  void the_wait_for_a_rollout_notes_an_outage_once(String path) {
     var service =
         """
         {"ID":"s1","Version":{"Index":1},"Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":1}},

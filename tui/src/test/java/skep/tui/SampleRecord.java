@@ -52,20 +52,6 @@ public final class SampleRecord {
     return SampleSwarm.after(model, new DashEvent.RecordRead(of(TimeKeys.query(model))));
   }
 
-  /// The response of managers that record no numbers.
-  public static DashEvent unsupported(DashModel model) {
-    return new DashEvent.RecordRead(
-        new RecordedData(
-            TimeKeys.query(model),
-            List.of(),
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            new TreeMap<>(),
-            false,
-            RecordedData.UNSUPPORTED));
-  }
-
   private static RecordedData of(RecordQuery query) {
     var length = query.range().length();
     var until = query.at().flatMap(at -> PlotRange.windowEnd(length, at, END)).orElse(END);
@@ -90,7 +76,7 @@ public final class SampleRecord {
         INCIDENTS,
         SampleShop.history().entries(),
         new TreeMap<>(Map.of("shop", List.of(release))),
-        true,
+        
         "");
   }
 

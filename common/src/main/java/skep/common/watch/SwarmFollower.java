@@ -22,6 +22,7 @@ import skep.client.NodeUsage.UsageReport;
 import skep.client.SwarmEvent;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
+import skep.common.VersionCheck;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
@@ -33,6 +34,7 @@ import skep.text.JsonText;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 import skep.watch.SwarmView.SwarmNews;
 import skep.watch.ViewPart;
 
@@ -121,7 +123,7 @@ final class SwarmFollower implements AutoCloseable {
     try {
       var ended = changes.flatMap(open -> open.ended);
       if (ended.isPresent()) {
-        return lost(ended.get(), false);
+        return lost(ended.get(), LossKind.UNREACHABLE);
       }
       boolean isLoaded = changes.isPresent() || (!withheld.isEmpty() && heartbeats < ASKED_AGAIN);
       if (isRefreshWanted.getAndSet(false) || !isLoaded || !observeIfCurrent()) {
@@ -133,14 +135,17 @@ final class SwarmFollower implements AutoCloseable {
       }
       return HEARTBEAT;
     } catch (ApiException e) {
-      var message = ApiException.reason(e);
+      var message = VersionCheck.reason(e);
+      if (VersionCheck.isTooOld(e)) {
+        return lost(message, LossKind.TOO_OLD);
+      }
       // A member of a swarm that finds no manager for a moment has not left that swarm.
       boolean isRefusal = e.kind().filter(Set.of("NO_MANAGER", "NO_LEADER")::contains).isEmpty();
-      return lost(e.status() == NOT_FOUND ? OTHER_API + message : message, isRefusal);
+      return lost(e.status() == NOT_FOUND ? OTHER_API + message : message, isRefusal ? LossKind.REFUSED : LossKind.UNREACHABLE);
     } catch (UnreachableException e) {
-      return lost(String.valueOf(e.getMessage()), false);
+      return lost(String.valueOf(e.getMessage()), LossKind.UNREACHABLE);
     } catch (IllegalArgumentException e) {
-      return lost(OTHER_API + e.getMessage(), false);
+      return lost(OTHER_API + e.getMessage(), LossKind.UNREACHABLE);
     }
   }
 
@@ -194,7 +199,7 @@ final class SwarmFollower implements AutoCloseable {
     return true;
   }
 
-  /// @param epoch empty from versions before 0.8.0
+  /// @param epoch empty if no manager has responded
   private record Observation(SwarmNews.Observed news, Optional<String> epoch) {}
 
   private Supplier<Observation> beginObservation() {
@@ -247,11 +252,11 @@ final class SwarmFollower implements AutoCloseable {
       var report = ModelJson.read(UsageReport.class, client.get("/skep/stats").bytes());
       driver.report(new SwarmNews.Measured(report));
     } catch (ApiException _) {
-      // no leader, or a daemon that does not know it
+      // The status reports that there is no leader.
     }
   }
 
-  private Duration lost(String why, boolean isAnswered) throws InterruptedException {
+  private Duration lost(String why, LossKind kind) throws InterruptedException {
     close();
     failures++;
     var pause = Backoff.delay(FIRST_PAUSE, LONGEST_PAUSE, failures - 1);
@@ -259,7 +264,7 @@ final class SwarmFollower implements AutoCloseable {
     var since = lastResponse.equals(Instant.EPOCH) ? now : lastResponse;
     driver.report(
         new SwarmNews.Disconnected(
-            new DaemonConnection.Lost(why, isAnswered, failures, since, now.plus(pause))));
+            new DaemonConnection.Lost(why, kind, failures, since, now.plus(pause))));
     return pause;
   }
 

@@ -15,6 +15,7 @@ import skep.client.NetworkProblem;
 import skep.client.PushedImages.ImageUse;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
+import skep.common.VersionCheck;
 import skep.model.Certificate;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
@@ -28,14 +29,12 @@ import skep.watch.SwarmView.SwarmNews;
 import skep.watch.ViewPart;
 
 /// Reads the [parts][ViewPart] of a [SwarmView], once for a command and repeatedly for a
-/// [SwarmWatch]. All interfaces therefore follow the same rules:
-///
-/// 1. A part that an older daemon lacks is empty, because that version has no such objects.
-/// 2. A part that the daemon refuses is empty too, and is in [SwarmView#unread] with the reason.
+/// [SwarmWatch]. All interfaces therefore follow the same rule: a part that the daemon
+/// refuses is empty, and is in [SwarmView#unread] with the reason.
 ///
 /// Not thread-safe.
 public final class ViewReader {
-  private static final int NOT_FOUND = 404;
+  
 
   private final Requests requests;
   private final SortedMap<ViewPart, String> unread = new TreeMap<>();
@@ -107,9 +106,7 @@ public final class ViewReader {
       try {
         return ModelJson.readList(type, response.get());
       } catch (ApiException e) {
-        if (e.status() != NOT_FOUND) {
-          unread.put(part, ApiException.reason(e));
-        }
+        unread.put(part, VersionCheck.reason(e));
         return List.of();
       }
     };

@@ -54,7 +54,7 @@ public record DeployedProject(
   }
 
   public static DeployedProject read(PlanContext context, String stack) {
-    var variables = context.get(StacksApi.editableVariables(stack));
+    var variables = context.get(StacksApi.variables(stack));
     var networks = new TreeMap<String, String>();
     var specs = new TreeMap<String, Value>();
     var versions = new TreeMap<String, Version>();

@@ -177,7 +177,7 @@ public final class OriginGuard {
   /// Empty for an operator, who has no name in the swarm.
   private Optional<String> user() {
     try {
-      return context.get(UsersApi.caller()).map(User::name).filter(name -> !name.isEmpty());
+      return Optional.of(context.get(UsersApi.caller()).name()).filter(name -> !name.isEmpty());
     } catch (ApiException _) {
       return Optional.empty(); // The write that follows reports the refusal.
     }

@@ -40,7 +40,7 @@ record HostStore(Api api) {
     var link =
         DaemonLink.of(
             endpoint, new ConnectionConsole(context.console()), () -> "is its daemon running?");
-    return new HostStore(new DaemonApi(link, context::warn));
+    return new HostStore(new DaemonApi(link, context::warn).acceptingAnyVersion());
   }
 
   /// The managers of a context; none if it does not exist.

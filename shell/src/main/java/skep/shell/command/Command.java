@@ -56,6 +56,14 @@ public record Command(
     };
   }
 
+  /// Whether the command also works with a daemon that is too old for all others, because an upgrade
+  /// begins with it. A locked manager must be unlocked before it can be backed up.
+  public boolean acceptsAnyVersion() {
+    return List.of("bootstrap", "context", "version").contains(path.getFirst())
+        || (path.getFirst().equals("swarm")
+            && List.of("backup", "unlock", "unlock-key").contains(path.getLast()));
+  }
+
   /// Whether the command runs until it is stopped.
   public boolean isEndless(List<String> words) {
     if (path.equals(List.of("forward")) || path.equals(List.of("compose", "events"))) {

@@ -114,7 +114,7 @@ public record ReleaseReport(CommandContext context) {
   private Optional<StackState> state() {
     var state = StacksApi.state(context.result().get("Project").text());
     try {
-      return Retries.off(() -> context.get(state));
+      return Optional.of(Retries.off(() -> context.get(state)));
     } catch (ApiException | UnreachableException _) {
       return Optional.empty();
     }

@@ -27,6 +27,7 @@ import skep.client.TransferStream;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.common.StaleReads;
+import skep.common.VersionCheck;
 
 /// The API of a daemon. Each change carries an id of its own.
 public final class DaemonApi implements Api {
@@ -63,33 +64,37 @@ public final class DaemonApi implements Api {
         client,
         endpoint.socket().isPresent(),
         endpoint.socket().map(Path::toString).orElseGet(endpoint::title),
-        endpoint.context().isEmpty() && endpoint.socket().isPresent() ? "" : endpoint.title(),
-        warnings,
-        pin);
+        endpoint.context().isEmpty() && endpoint.socket().isPresent() ? "" : endpoint.title(), new StaleReads(warnings), pin);
   }
 
   /// A daemon of which nothing else is known.
   public DaemonApi(ApiClient client, Consumer<String> warnings) {
-    this(client, false, "its socket", "", warnings, new SwarmPin(""));
+    this(client, false, "its socket", "", new StaleReads(warnings), new SwarmPin(""));
   }
 
   private DaemonApi(
       ApiClient client,
       boolean isLocal,
       String place,
-      String title,
-      Consumer<String> warnings,
+      String title, StaleReads staleReads,
       SwarmPin pin) {
     this.pin = pin;
     this.client = client;
     this.isLocal = isLocal;
     this.place = place;
     this.title = title;
-    this.staleReads = new StaleReads(warnings);
+    this.staleReads = staleReads;
   }
 
   public SwarmPin pin() {
     return pin;
+  }
+
+  @Override
+  public Api acceptingAnyVersion() {
+    var api = new DaemonApi(VersionCheck.acceptingAny(client), isLocal, place, title, staleReads, pin);
+    api.remote = remote;
+    return api;
   }
 
   @Override

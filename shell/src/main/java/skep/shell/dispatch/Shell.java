@@ -157,6 +157,15 @@ public final class Shell {
     if (asksForHelp(command, rest)) {
       return help(command.path());
     }
+    if (command.acceptsAnyVersion()) {
+      var lenient = context.with(context.api().acceptingAnyVersion());
+      return new Shell(table, lenient, names, role).invoke(command, words, rest);
+    }
+    return invoke(command, words, rest);
+  }
+
+  /// @param rest the words that follow the command's name
+  private int invoke(Command command, List<String> words, List<String> rest) {
     var arguments =
         command.positionals().isPassedOn()
             ? new Arguments(command, Map.of(), rest)

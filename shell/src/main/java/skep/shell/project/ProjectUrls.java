@@ -83,9 +83,8 @@ final class ProjectUrls {
     return Exit.OK;
   }
 
-  /// None if the managers keep no deployments.
   private static List<Deployment> deployments(CommandContext context, String stack) {
-    return context.get(StacksApi.state(stack)).map(StackState::deployments).orElse(List.of());
+    return context.get(StacksApi.state(stack)).deployments();
   }
 
   /// Whether the leader has passed the URLs of this deployment. A command that has changed nothing

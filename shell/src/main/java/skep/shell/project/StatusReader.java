@@ -153,7 +153,7 @@ final class StatusReader {
 
   private Optional<User> user() {
     try {
-      return context.get(UsersApi.caller());
+      return Optional.of(context.get(UsersApi.caller()));
     } catch (ApiException _) {
       return Optional.empty(); // The requests that follow report their own refusals.
     }

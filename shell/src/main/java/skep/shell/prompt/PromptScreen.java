@@ -50,6 +50,7 @@ import skep.view.SafeText;
 import skep.view.TerminalAlert;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// Screen of the prompt, beside commands and their output: prompt, status row, notices. Any thread;
 /// what comes while a command has the screen waits for the next prompt.
@@ -507,7 +508,8 @@ final class PromptScreen implements AutoCloseable {
         case DaemonConnection.Opening _ -> List.of();
         case DaemonConnection.Live _ ->
             List.of("Tab completes, `help` lists the commands, Ctrl-D leaves.");
-        case DaemonConnection.Lost lost when lost.isAnswered() ->
+        case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD -> List.of(reach.name() + " needs an upgrade: " + lost.why());
+ case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
             begin("This host's daemon is in no swarm yet.", "");
         case DaemonConnection.Lost lost when !reach.isLocal() ->
             List.of(

@@ -12,6 +12,7 @@ import skep.view.QuorumText;
 import skep.view.Tone;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// The prompt: which swarm, how its managers are, in a glyph, numbers and a word.
 ///
@@ -24,7 +25,8 @@ public record PromptText(String text, Tone tone) {
     var waiting = isAscii ? "..." : "…";
     return switch (view.connection()) {
       case DaemonConnection.Opening _ -> framed(context, waiting, Tone.WARNING, isAscii);
-      case DaemonConnection.Lost lost when lost.isAnswered() ->
+      case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD -> framed(context, "needs an upgrade", Tone.BAD, isAscii);
+ case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
           framed(context, "no swarm", Tone.WARNING, isAscii);
       case DaemonConnection.Lost lost ->
           framed(context, offline(view, lost, now, isAscii), Tone.BAD, isAscii);

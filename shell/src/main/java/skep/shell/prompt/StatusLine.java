@@ -17,6 +17,7 @@ import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// One row that says how the swarm is.
 public final class StatusLine {
@@ -32,7 +33,8 @@ public final class StatusLine {
     var parts = new ArrayList<String>();
     switch (view.connection()) {
       case DaemonConnection.Opening _ -> parts.add("connecting");
-      case DaemonConnection.Lost lost when lost.isAnswered() ->
+      case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD -> parts.add(lost.why());
+ case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
           parts.add("not in a swarm: " + lost.why());
       case DaemonConnection.Lost lost -> {
         var age = QuorumText.age(Duration.between(lost.since(), now));

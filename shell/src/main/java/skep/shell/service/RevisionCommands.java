@@ -146,7 +146,7 @@ public record RevisionCommands(String noun) {
   }
 
   private List<RevisionInfo> list(CommandContext context, String name) {
-    return context.get(new RevisionsApi(noun, name, versionWord(context) + "s").list());
+    return context.get(new RevisionsApi(noun, name).list());
   }
 
   private String versionWord(CommandContext context) {
@@ -179,7 +179,7 @@ public record RevisionCommands(String noun) {
         isRelease && context.isForPerson()
             ? heading(context, name, number, revisions)
             : "Returning %s to %s %d:".formatted(name, word, number);
-    var api = new RevisionsApi(noun, name, word + "s");
+    var api = new RevisionsApi(noun, name);
     var preview = context.get(api.preview(number));
     Consumer<String> warn =
         text -> context.warn("warning: " + (isRelease ? StatusTexts.forPerson(text) : text));

@@ -218,14 +218,14 @@ public final class StackCommands {
   /// A manager without a leader may not know the newest release.
   private static StackState confirmedState(
       CommandContext context, Arguments arguments, String stack) {
-    var state = context.get(StacksApi.requiredState(stack));
+    var state = context.get(StacksApi.state(stack));
     if (context.api().staleness().isEmpty()) {
       return state;
     }
     try {
       return ConvergenceWait.asLongAs(context, arguments)
           .found(
-              () -> context.get(StacksApi.state(stack)),
+              () -> Optional.of(context.get(StacksApi.state(stack))),
               () -> {
                 throw new UserError(
                     Exit.TIMED_OUT,

@@ -40,6 +40,7 @@ import skep.common.SystemApi;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.common.UsersApi;
+import skep.common.VersionCheck;
 import skep.common.watch.SwarmViews;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -263,11 +264,10 @@ final class DoctorCommand {
   /// Has the leader check the logins now. A refusal comes with the status, as a problem.
   private List<Finding> registryLogins() {
     var checked = context.send(ImagesApi.checkLogins());
-    if (checked.filter(CheckedLogins::isChanged).isPresent()) {
+    if (checked.isChanged()) {
       readCheckedStatus();
     }
-    return checked.stream()
-        .flatMap(it -> it.unchecked().stream())
+    return checked.unchecked().stream()
         .map(
             "the login for %s could not be checked: it is away, slow or limits the rate"::formatted)
         .map(text -> Finding.unknown(DoctorCheck.IMAGES, text))
@@ -286,7 +286,18 @@ final class DoctorCommand {
     try {
       findings.addAll(test.get());
     } catch (ApiException e) {
-      notChecked(check, ApiException.reason(e));
+      notChecked(check, VersionCheck.reason(e));
+      // An earlier daemon does not report this in its status.
+      boolean isListed =
+          checkedStatus.stream()
+              .flatMap(it -> it.problems().stream())
+              .anyMatch(it ->
+                  ProblemKind.of(it.kind()) == ProblemKind.MANAGER_UNUSABLE
+                      && it.name().equals(name));
+      if (isManager && !isListed && e.kind().filter("NOT_A_MANAGER"::equals).isPresent()) {
+        var found = name + " cannot run commands: the leader treats it as a worker";
+        addOnce(SwarmFindings.unusableManager(name, found));
+      }
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
     }

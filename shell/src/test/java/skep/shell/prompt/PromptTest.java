@@ -18,6 +18,7 @@ import skep.shell.line.Names;
 import skep.view.EventLine;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 import skep.watch.SwarmView.SwarmNews;
 
 class PromptTest {
@@ -49,7 +50,7 @@ class PromptTest {
 
   private static SwarmView lost(SwarmView before, String why, boolean isAnswered) {
     var since = Views.NOW.minusSeconds(4);
-    var lost = new DaemonConnection.Lost(why, isAnswered, 1, since, Views.NOW);
+    var lost = new DaemonConnection.Lost(why, isAnswered ? LossKind.REFUSED : LossKind.UNREACHABLE, 1, since, Views.NOW);
     return before.after(List.of(new SwarmNews.Disconnected(lost)), Views.NOW);
   }
 

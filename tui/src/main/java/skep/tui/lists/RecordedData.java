@@ -24,7 +24,7 @@ public record RecordedData(
     List<Incident> incidents,
     List<HistoryEntry> changes,
     SortedMap<String, List<RevisionInfo>> revisions,
-    boolean isSupported,
+    
     String gap) {
 
   public static final RecordedData NOTHING =
@@ -35,11 +35,7 @@ public record RecordedData(
           List.of(),
           List.of(),
           Collections.emptySortedMap(),
-          true,
           "loading ...");
-
-  /// The gap of a swarm whose managers record no numbers.
-  public static final String UNSUPPORTED = "the managers need a newer skep to record numbers";
 
   /// What the screen needs.
   ///

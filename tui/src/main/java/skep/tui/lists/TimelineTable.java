@@ -95,7 +95,7 @@ public final class TimelineTable {
                     shown.filter(row::covers).isPresent()
                         ? new Cell("▶ " + row.text(), Style.STRONG)
                         : Cell.of(row.text())));
-    var gap = rows.time().data().isSupported() ? rows.time().data().gap() : "";
+    var gap = rows.time().data().gap();
     return Table.of(columns, moments(rows, subject), Moment::ref)
         .whenEmpty(gap.isEmpty() ? "none" : gap);
   }

@@ -15,6 +15,7 @@ import skep.client.PushedImages;
 import skep.client.PushedImages.ImageUse;
 import skep.client.RevisionInfo;
 import skep.client.UnreachableException;
+import skep.common.VersionCheck;
 import skep.model.ModelJson;
 import skep.model.RehearsalReport;
 import skep.text.JsonText;
@@ -32,7 +33,6 @@ final class DetailPoller implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int ENTRIES = 500;
   private static final int ENTRIES_OF_SERVICE = 50;
-  private static final int NOT_FOUND = 404;
 
   private final ApiClient client;
   private final Dashboard.CommandRunner commands;
@@ -124,9 +124,7 @@ final class DetailPoller implements AutoCloseable {
         }
       };
     } catch (ApiException e) {
-      boolean isOlder = e.status() == NOT_FOUND && e.kind().isEmpty();
-      return Fetched.failed(
-          request, isOlder ? "the managers need a newer skep" : String.valueOf(e.getMessage()));
+      return Fetched.failed(request, VersionCheck.reason(e));
     } catch (UnreachableException | IllegalArgumentException e) {
       return Fetched.failed(request, Failures.message(e));
     }

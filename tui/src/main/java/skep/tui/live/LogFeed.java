@@ -22,6 +22,7 @@ import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.SavedLogs;
 import skep.client.UnreachableException;
+import skep.common.VersionCheck;
 import skep.model.ModelJson;
 import skep.tui.lists.Ref;
 import skep.tui.logs.ErrorLines;
@@ -54,7 +55,6 @@ final class LogFeed implements AutoCloseable {
   /// A log that has ended goes on if its container is started again.
   private static final int ENDED_RETRY_MS = 5000;
 
-  private static final int NOT_FOUND = 404;
 
   private final ApiClient client;
   private final Consumer<DashEvent> sink;
@@ -118,12 +118,7 @@ final class LogFeed implements AutoCloseable {
           Thread.sleep(ENDED_RETRY_MS);
           continue;
         } catch (ApiException e) {
-          boolean isOlder = e.status() == NOT_FOUND && e.kind().isEmpty();
-          out.accept(
-              LogBatch.failed(
-                  isOlder
-                      ? "the swarm's leader runs an earlier skep; use `skep logs`"
-                      : ApiException.reason(e)));
+          out.accept(LogBatch.failed(VersionCheck.reason(e)));
         } catch (UnreachableException | BrokenStreamException | IllegalArgumentException e) {
           out.accept(LogBatch.failed(Failures.message(e)));
         }

@@ -23,6 +23,7 @@ import skep.client.PastMinute;
 import skep.client.RevisionInfo;
 import skep.client.StatsHistory;
 import skep.client.UnreachableException;
+import skep.common.VersionCheck;
 import skep.model.Deployment;
 import skep.model.HistoryEntry;
 import skep.model.ModelJson;
@@ -46,7 +47,6 @@ final class RecordPoller implements AutoCloseable {
   private static final Duration REVISIONS_KEPT = Duration.ofMinutes(10);
   private static final int CHANGES_MAX = 1000;
   private static final int STACKS_MAX = 100;
-  private static final int NOT_FOUND = 404;
 
   private final ApiClient client;
   private final Consumer<DashEvent> sink;
@@ -122,7 +122,7 @@ final class RecordPoller implements AutoCloseable {
     Optional<PastMinute> minute = Optional.empty();
     List<Incident> listed = List.of();
     var gap = "";
-    boolean isSupported = true;
+    
     try {
       var until = end.orElse(now);
       var from = until.minus(range.length());
@@ -140,8 +140,7 @@ final class RecordPoller implements AutoCloseable {
               span.dividedBy(2880),
               () -> Incident.read(client, since, spanEnd.orElse(now)));
     } catch (ApiException e) {
-      isSupported = e.status() != NOT_FOUND || !e.kind().isEmpty();
-      gap = isSupported ? "cannot be read now: " + e.getMessage() : RecordedData.UNSUPPORTED;
+      gap = "cannot be read now: " + VersionCheck.reason(e);
     } catch (UnreachableException | IllegalArgumentException e) {
       gap = "cannot be read now: " + Failures.message(e);
     }
@@ -156,7 +155,7 @@ final class RecordPoller implements AutoCloseable {
     for (var stack : query.stacks().entrySet()) {
       revisions.peek(key(stack)).ifPresent(known -> releases.put(stack.getKey(), known));
     }
-    return new RecordedData(query, found, minute, listed, entries, releases, isSupported, gap);
+    return new RecordedData(query, found, minute, listed, entries, releases, gap);
   }
 
   /// They take a request for each stack, so nothing waits for them. Returns whether any was read.
@@ -187,7 +186,7 @@ final class RecordPoller implements AutoCloseable {
     return List.of(stack.getKey(), stack.getValue());
   }
 
-  /// Changes and revisions only add marks and names, and some users and versions have neither.
+  /// Changes and revisions only add marks and names, and some users may read neither.
   private static <T> List<T> orNone(Supplier<List<T>> request) {
     try {
       return request.get();

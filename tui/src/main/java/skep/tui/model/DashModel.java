@@ -23,6 +23,7 @@ import skep.tui.logs.LogBook;
 import skep.tui.resources.LocalProjects;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// State of the dashboard.
 ///
@@ -174,7 +175,8 @@ public record DashModel(
     return !(isKnown || settings.demo().isOn())
         && swarm.objects().isEmpty()
         && swarm.connection() instanceof DaemonConnection.Lost lost
-        && (lost.isAnswered() || !setup.expectsDaemon());
+        && lost.kind() != LossKind.TOO_OLD
+ && (lost.kind() == LossKind.REFUSED || !setup.expectsDaemon());
   }
 
   public boolean isTooSmall() {

@@ -60,10 +60,7 @@ public final class TimeKeys {
     if (model.held().isPresent() && data.query().equals(before.query())) {
       return model;
     }
-    var after = model.withTime(model.time().with(data));
-    return before.isSupported() && !data.isSupported() && model.echo().text().isEmpty()
-        ? after.saying(RecordedData.UNSUPPORTED + "; plots start empty", Style.DIM)
-        : after;
+    return model.withTime(model.time().with(data));
   }
 
   static DashStep pressedInThePast(DashModel model, Key key) {
@@ -101,9 +98,6 @@ public final class TimeKeys {
 
   static DashModel act(DashModel model, Action.Time action) {
     var time = model.time();
-    if (!time.data().isSupported() && action != Action.Time.NOW && action != Action.Time.PLOTS) {
-      return model.saying(RecordedData.UNSUPPORTED, Style.WARN);
-    }
     var here = time.at().orElse(model.now().truncatedTo(ChronoUnit.MINUTES));
     return switch (action) {
       case EARLIER -> earlier(model, here);
@@ -120,8 +114,7 @@ public final class TimeKeys {
   static boolean hasEarlier(DashModel model) {
     var here = model.time().at().orElse(model.now().truncatedTo(ChronoUnit.MINUTES));
     var all = TimelineTable.moments(model.dashRows(), subject(model));
-    return model.time().data().isSupported()
-        && all.stream().anyMatch(it -> it.since().isBefore(here));
+    return  all.stream().anyMatch(it -> it.since().isBefore(here));
   }
 
   /// Enter on a row of the time line, and in the past.

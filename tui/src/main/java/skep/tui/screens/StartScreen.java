@@ -9,6 +9,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.model.DashModel;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// The screens without data: the welcome, the wait for the first response, and an outage.
 final class StartScreen {
@@ -24,18 +25,23 @@ final class StartScreen {
     var name = context.isEmpty() ? "this host's daemon" : context;
     switch (model.swarm().connection()) {
       case DaemonConnection.Lost lost when model.isWelcome() -> welcome(lines, area, model, lost);
+      case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD -> {
+        add(lines, area, "The swarm needs an upgrade", Style.STRONG);
+        add(lines, area, lost.why(), Style.BAD);
+      }
       case DaemonConnection.Lost lost -> {
+        boolean isRefused = lost.kind() == LossKind.REFUSED;
         var hint = model.setup().expectsSwarm() ? model.settings().hint() : "start `skep daemon`";
         add(
             lines,
             area,
-            (lost.isAnswered() ? "Refused by " : "Cannot reach ") + name,
+            (isRefused ? "Refused by " : "Cannot reach ") + name,
             Style.STRONG);
         add(lines, area, lost.why(), Style.BAD);
         add(
             lines,
             area,
-            "Next: " + (lost.isAnswered() ? "`skep doctor` there" : hint),
+            "Next: " + (isRefused ? "`skep doctor` there" : hint),
             Style.ACCENT);
         lines.add(Line.of("This screen keeps trying.", Style.DIM));
       }
@@ -62,7 +68,7 @@ final class StartScreen {
     var prompt = model.keys().key(Action.Do.COMMAND);
     var connect = known.isEmpty() ? "context create NAME --host ssh://USER@HOST" : "contexts";
     lines.add(Line.of("Welcome to skep", Style.TITLE));
-    add(lines, area, lost.isAnswered() ? lost.why() : none, Style.DIM);
+    add(lines, area, lost.kind() == LossKind.REFUSED ? lost.why() : none, Style.DIM);
     offer(lines, "Make a swarm of your hosts", "press", model.keys().key(Action.Do.ACTIONS));
     offer(lines, "Try a simulated swarm, without Docker", "leave, and run", "skep demo");
     offer(lines, "Connect to " + (known.isEmpty() ? "a swarm" : known), "type", prompt + connect);

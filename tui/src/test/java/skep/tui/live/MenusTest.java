@@ -39,6 +39,7 @@ import skep.tui.resources.LocalProjects;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 import skep.watch.SwarmView.SwarmNews;
 
 /// Each action fills in a command, shows it, and runs it only after a yes.
@@ -97,7 +98,7 @@ final class MenusTest {
     var start =
         DashModel.start(SIZE, KeyMap.DEFAULT, dash.model.settings(), SampleSwarm.NOW)
             .withSetup(new LocalSetup(false, false, List.of(), "skep"));
-    var lost = new DaemonConnection.Lost("no daemon", false, 1, SampleSwarm.NOW, SampleSwarm.NOW);
+    var lost = new DaemonConnection.Lost("no daemon", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var empty = new Typist(SampleSwarm.withNews(start, new SwarmNews.Disconnected(lost)));
 
     assertThat(new Typist(start).screen()).as("while it connects").doesNotContain("make a swarm");
@@ -328,7 +329,7 @@ final class MenusTest {
     var why =
         "cannot connect to the skep daemon at prod: no manager can be reached\n      ssh://m1: ";
     var refusal = "another swarm answers there now; `use prod` switches to it";
-    var lost = new DaemonConnection.Lost(why + refusal, false, 1, SampleSwarm.NOW, SampleSwarm.NOW);
+    var lost = new DaemonConnection.Lost(why + refusal, LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var small = new Typist(SampleSwarm.dashboard(new Size(80, 24)));
 
     small.happen(model -> SampleSwarm.withNews(model, new SwarmNews.Disconnected(lost)));
@@ -338,7 +339,7 @@ final class MenusTest {
 
   @Test
   void a_small_header_names_the_hosts_that_are_tried() {
-    var lost = new DaemonConnection.Lost("gone", false, 1, SampleSwarm.NOW, SampleSwarm.NOW);
+    var lost = new DaemonConnection.Lost("gone", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var login = new LoginProgress(List.of("192.0.2.11", "192.0.2.12"), Optional.empty());
     var small = new Typist(SampleSwarm.dashboard(new Size(80, 24)).withLogin(login));
 

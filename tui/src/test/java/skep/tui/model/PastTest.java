@@ -189,17 +189,6 @@ final class PastTest {
   }
 
   @Test
-  void an_older_swarm_has_plots_of_its_samples_and_says_so_once() {
-    var model = SampleSwarm.dashboard(SIZE);
-    var told = SampleSwarm.after(model, SampleRecord.unsupported(model));
-    assertThat(screen(told)).contains("Recent load", RecordedData.UNSUPPORTED + "; plots");
-    var again =
-        SampleSwarm.after(told.withEcho(DashModel.Echo.NOTHING), SampleRecord.unsupported(model));
-    assertThat(screen(again)).doesNotContain(RecordedData.UNSUPPORTED);
-    assertThat(SampleSwarm.pressed(again, ",").time().at()).isEmpty();
-  }
-
-  @Test
   void a_window_contains_its_minute() {
     for (var range : PlotRange.values()) {
       for (int minutes = 1; minutes < 30_000; minutes += 7) {

@@ -116,7 +116,7 @@ final class TimelineTest {
             incidents,
             changes,
             new TreeMap<>(),
-            true,
+            
             "");
     return SampleSwarm.after(model, new DashEvent.RecordRead(data)).dashRows();
   }

@@ -25,6 +25,7 @@ import skep.tui.model.RightsTest;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 import skep.watch.SwarmView.SwarmNews;
 
 /// The last line offers only keys that work.
@@ -32,7 +33,7 @@ final class KeyHintsTest {
   private static final Size SIZE = new Size(160, 45);
   private static final SwarmNews LOST =
       new SwarmNews.Disconnected(
-          new DaemonConnection.Lost("no daemon", false, 1, SampleSwarm.NOW, SampleSwarm.NOW));
+          new DaemonConnection.Lost("no daemon", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW));
 
   static Stream<DashModel> states() {
     var shop = SampleShop.after(SIZE, "1");

@@ -58,7 +58,7 @@ final class CanaryScreensTest {
             List.of(),
             List.of(),
             new TreeMap<>(Map.of("shop", revisions)),
-            true,
+            
             "");
     assertThat(
             ListScreensTest.screen(

@@ -129,7 +129,7 @@ final class ProjectPageTest {
                 List.of(),
                 List.of(),
                 data.revisions(),
-                true,
+                
                 "")));
   }
 

@@ -17,6 +17,7 @@ import skep.tui.keys.Key;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 import skep.watch.SwarmView.SwarmNews;
 
 /// Every view at every size, as it is on a terminal: in colour, without, and in ASCII. Each is
@@ -122,7 +123,7 @@ final class ScreensTest {
     var lost =
         new DaemonConnection.Lost(
             "cannot connect to the skep daemon at /run/skep/skep.sock: No such file or directory",
-            false,
+            LossKind.UNREACHABLE,
             3,
             SampleSwarm.NOW,
             SampleSwarm.NOW.plusSeconds(16));
@@ -171,7 +172,7 @@ final class ScreensTest {
     var lost =
         new DaemonConnection.Lost(
             "This node is not a swarm manager.",
-            true,
+            LossKind.REFUSED,
             1,
             SampleSwarm.NOW,
             SampleSwarm.NOW.plus(Duration.ofSeconds(2)));

@@ -15,6 +15,7 @@ import skep.tui.model.LocalSetup;
 import skep.tui.model.Popup;
 import skep.tui.screens.DashView;
 import skep.watch.SwarmView.DaemonConnection;
+import skep.watch.SwarmView.DaemonConnection.LossKind;
 import skep.watch.SwarmView.SwarmNews;
 
 /// A first start, the wait for a connection and an outage are different screens.
@@ -83,7 +84,7 @@ final class StartScreenTest {
   private static DashModel lost(DashModel model, boolean isAnswered) {
     var lost =
         new DaemonConnection.Lost(
-            "connection refused", isAnswered, 1, model.now(), model.now().plusSeconds(2));
+            "connection refused", isAnswered ? LossKind.REFUSED : LossKind.UNREACHABLE, 1, model.now(), model.now().plusSeconds(2));
     return SampleSwarm.withNews(model, new SwarmNews.Disconnected(lost));
   }
 
