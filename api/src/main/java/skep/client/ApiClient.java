@@ -80,9 +80,9 @@ public final class ApiClient implements SwarmReads {
       Duration connectTimeout,
       Duration timeout,
       String person,
- CallGuard guard) {
- this.person = person;
- this.guard = guard;
+      CallGuard guard) {
+    this.person = person;
+    this.guard = guard;
     this.name = name;
     this.hint = hint;
     this.dialer = dialer;
@@ -104,7 +104,9 @@ public final class ApiClient implements SwarmReads {
         DaemonDialer.unix(socket),
         true,
         CONNECT_TIMEOUT,
-        DEFAULT_TIMEOUT, "", CallGuard.NONE);
+        DEFAULT_TIMEOUT,
+        "",
+        CallGuard.NONE);
   }
 
   /// A client of a daemon that is reached through `dialer`.
@@ -112,7 +114,8 @@ public final class ApiClient implements SwarmReads {
   /// @param name of the daemon, for messages
   /// @param hint what to do when the daemon does not answer
   public static ApiClient over(String name, String hint, DaemonDialer dialer) {
-    return new ApiClient(name, () -> hint, dialer, false, CONNECT_TIMEOUT, DEFAULT_TIMEOUT, "", CallGuard.NONE);
+    return new ApiClient(
+        name, () -> hint, dialer, false, CONNECT_TIMEOUT, DEFAULT_TIMEOUT, "", CallGuard.NONE);
   }
 
   /// The same client with another limit for a whole response.

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import skep.model.Fields;
 import skep.model.HistoryEntry;
-import skep.model.ModelJson;
 
 /// Response to `GET /skep/changes?name=&since=&limit=`: changes and failures on one time line.
 ///
@@ -29,24 +28,5 @@ public record ChangeHistory(
     failuresSince = Fields.option(failuresSince);
     waitsFor = Fields.list(waitsFor);
     entries = Fields.list(entries);
-  }
-
-  /// Path and query of a request.
-  ///
-  /// @param name of a stack, a node or another object, which may be gone; empty: everything
-  /// @param limit how many of the newest entries; 0: all
-  public static ApiPath path(String name, Optional<Instant> since, int limit) {
-    var path = ApiPath.of("skep", "changes").with("name", name).with("limit", "" + limit);
-    since.ifPresent(time -> path.with("since", "" + Math.max(0, time.getEpochSecond())));
-    return path;
-  }
-
-  /// Asks a daemon; see {@link #path}.
-  ///
-  /// @throws ApiException with status 404 for an unknown name, and from a version without history
-  public static ChangeHistory read(
-      ApiClient client, String name, Optional<Instant> since, int limit) {
-    return ModelJson.read(
-        ChangeHistory.class, client.get(path(name, since, limit).toString()).bytes());
   }
 }

@@ -2,9 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
-import java.util.List;
 import skep.model.Fields;
-import skep.model.ModelJson;
 
 /// An element of `GET /skep/stats/incidents?since=&until=`: one problem over consecutive minutes.
 /// Minutes without a leader are a problem of the kind `manager`. All phases of a node's outage are
@@ -24,16 +22,5 @@ public record Incident(
     since = Fields.need(since, "Since");
     until = Fields.need(until, "Until");
     problem = Fields.need(problem, "Problem");
-  }
-
-  /// Asks a daemon for the newest 1,000 incidents of a range, oldest first.
-  ///
-  /// @throws ApiException with status 404 from a version that records no numbers
-  public static List<Incident> read(ApiClient client, Instant since, Instant until) {
-    var path =
-        ApiPath.of("skep", "stats", "incidents")
-            .with("since", "" + Math.max(0, since.getEpochSecond()))
-            .with("until", "" + Math.max(0, until.getEpochSecond()));
-    return ModelJson.readList(Incident.class, client.get(path.toString()).bytes());
   }
 }

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.model.Fields;
-import skep.model.ModelJson;
 import skep.model.SeriesKind;
 
 /// Response to `GET /skep/stats/minute?at=`: the swarm in one past minute.
@@ -37,14 +36,6 @@ public record PastMinute(
     services = Fields.list(services);
     silentNodes = Fields.list(silentNodes);
     series = Fields.list(series);
-  }
-
-  /// Asks a daemon for the minute that contains `at`.
-  ///
-  /// @throws ApiException with status 404 from a version that records no numbers
-  public static PastMinute read(ApiClient client, Instant at) {
-    var path = ApiPath.of("skep", "stats", "minute").with("at", "" + at.getEpochSecond());
-    return ModelJson.read(PastMinute.class, client.get(path.toString()).bytes());
   }
 
   /// Absent if nothing was recorded of the subject in this minute.

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.model.Fields;
-import skep.model.ModelJson;
 import skep.model.SeriesKind;
 
 /// Response to `GET /skep/stats/history?name=&since=&until=&points=`: recorded numbers over a range
@@ -41,27 +40,6 @@ public record StatsHistory(
     recordedSince = Fields.option(recordedSince);
     notes = Fields.list(notes);
     series = Fields.list(series);
-  }
-
-  /// Asks a daemon.
-  ///
-  /// @param name of a stack, service, node or route, which gives its series and those of its parts;
-  ///   empty: all series. An unknown name gives none.
-  /// @param points at most this many steps; fewer if there are very many series
-  /// @throws ApiException with status 404 from a version that records no numbers
-  public static StatsHistory read(
-      ApiClient client, String name, Instant since, Instant until, int points) {
-    var path = path(name, since, until, points);
-    return ModelJson.read(StatsHistory.class, client.get(path.toString()).bytes());
-  }
-
-  /// Path and query of the request of [#read].
-  public static ApiPath path(String name, Instant since, Instant until, int points) {
-    return ApiPath.of("skep", "stats", "history")
-        .with("name", name)
-        .with("since", "" + Math.max(0, since.getEpochSecond()))
-        .with("until", "" + Math.max(0, until.getEpochSecond()))
-        .with("points", "" + points);
   }
 
   public Optional<StatsSeries> find(SeriesKind kind, String name) {

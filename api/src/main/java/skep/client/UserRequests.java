@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import skep.model.ClusterObject.Version;
 import skep.model.Fields;
-import skep.model.ModelJson;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
@@ -27,20 +26,6 @@ public final class UserRequests {
       new User("", Version.NONE, Instant.EPOCH, UserRole.ADMIN, List.of(), UserGrants.NONE);
 
   private UserRequests() {}
-
-  /// Who the client is. Daemons that know no users have only operators.
-  ///
-  /// @throws ApiException when the key is refused, or no manager answers
-  public static User self(ApiClient client) {
-    try {
-      return ModelJson.read(User.class, client.get(SELF_PATH).body());
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        return OPERATOR;
-      }
-      throw e;
-    }
-  }
 
   /// Whether users can log in to a manager.
   ///

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import skep.base.Internal;
-import skep.model.Feature;
 import skep.model.HostRouting;
 import skep.model.IpRange;
 import skep.model.Network;
@@ -45,15 +44,11 @@ public final class NetworkWarnings {
     if (fitting >= mtu || network.members().size() < 2) {
       return Optional.empty();
     }
-    
+
     return Optional.of(
         new NetworkWarning(
             "network %s has MTU %d, but the routes of %s carry only %d: TCP adapts, larger UDP packets may be lost"
-                .formatted(
-                    network.name(),
-                    mtu,
-                    node.name(),
-                    fitting),
+                .formatted(network.name(), mtu, node.name(), fitting),
             "raise the MTU of that host's link, or create the network again "
                 + (network.hasIpv6() && fitting < NetworkMtu.IPV6_MIN
                     ? "without IPv6"

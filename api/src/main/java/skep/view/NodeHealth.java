@@ -42,7 +42,7 @@ public record NodeHealth(Node node, String role, int running, int others) {
   /// Whether the node takes no tasks with overlay networks: its systemd unit is of an earlier skep,
   /// or programs are missing. A node does not report this until its Engine answers.
   public static boolean lacksNetworks(Node node) {
-    return  node.description().dataPath().isEmpty()
+    return node.description().dataPath().isEmpty()
         && !node.description().engine().engineVersion().isEmpty();
   }
 

@@ -93,8 +93,8 @@ record ReleaseBlame(
     return services.stream().filter(row -> row.name().equals(name)).findFirst();
   }
 
-  /// Outside a project, and while no manager lists the releases, the service's last update stands in
-  /// for a release. It has no stack and no name.
+  /// Outside a project, and while no manager lists the releases, the service's last update stands
+  /// in for a release. It has no stack and no name.
   private Optional<SuspectRelease> suspect(ServiceHealth row) {
     var service = row.service();
     if (!service.stack().isEmpty() && reports.releases().isPresent()) {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import skep.model.BackupInfo;
 import skep.model.ComposeLabels;
-import skep.model.Feature;
 import skep.model.Service;
 import skep.spec.ProjectData;
 import skep.view.ProjectStatus.StatusEntry;

@@ -68,7 +68,7 @@ public interface Api {
 
   static boolean isQuestion(String pathAndQuery) {
     return pathAndQuery.matches(
-            "/skep/(mount-sources|registry-pull|images/resolve|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
+        "/skep/(mount-sources|registry-pull|images/resolve|stacks/[^/?]+/access)(\\?.*)?|.*[?&]dryRun=1(&.*)?");
   }
 
   /// The same for a transfer. A pull only fills a node's cache.

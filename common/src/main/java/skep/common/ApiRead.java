@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import skep.client.ApiClient;
+import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.SwarmReads;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -51,16 +53,38 @@ public final class ApiRead<T> {
     return map(Optional::of).orElse(Optional.empty());
   }
 
-  /// Sends a GET without an [Api], as over an `ApiClient`.
-  public T from(SwarmReads daemon) {
-    return CallPath.call(() -> parser.apply(daemon.read(path())), notFound);
+  /// Sends a GET without an [Api].
+  public T from(ApiClient daemon) {
+    return result(() -> daemon.get(path().toString()).body());
+  }
+
+  /// Starts a GET without an [Api], so that several share one round trip; see [ApiClient#begin].
+  public Supplier<T> begin(ApiClient daemon) {
+    var response = beginRaw(daemon);
+    return () -> result(() -> response.get().body());
+  }
+
+  /// The same for a caller that needs the response's headers or bytes. The supplier throws on a
+  /// 404.
+  public Supplier<ApiAnswer> beginRaw(ApiClient daemon) {
+    return daemon.begin(path().toString());
+  }
+
+  /// Reads the body of a response to this request.
+  public T parse(String body) {
+    return parser.apply(body);
   }
 
   T send(Api api) {
-    if (postedBody.isPresent() && !Api.isQuestion(path())) {
-      throw new IllegalArgumentException(path() + " may change the swarm");
+    var path = path();
+    if (postedBody.isPresent() && !Api.isQuestion(path)) {
+      throw new IllegalArgumentException(path + " may change the swarm");
     }
-    return from(path -> postedBody.isPresent() ? api.post(path, postedBody.get()) : api.get(path));
+    return result(() -> postedBody.isPresent() ? api.post(path, postedBody.get()) : api.get(path));
+  }
+
+  private T result(Supplier<String> body) {
+    return CallPath.call(() -> parse(body.get()), notFound);
   }
 
   ApiPath path() {

@@ -16,8 +16,7 @@ public final class BackupsApi {
   private BackupsApi() {}
 
   public static ApiRead<VolumeBackup> get(String volume) {
-    return CallPath.of("skep", "volume-backups", volume)
-        .one(VolumeBackup.class);
+    return CallPath.of("skep", "volume-backups", volume).one(VolumeBackup.class);
   }
 
   /// @param isDump whether the backup is a dump; empty: the stored plan decides
@@ -46,8 +45,7 @@ public final class BackupsApi {
   }
 
   public static ApiWrite<String> resumeRetention(String volume) {
-    return CallPath.of("skep", "volume-backups", volume, "hold")
-        .delete();
+    return CallPath.of("skep", "volume-backups", volume, "hold").delete();
   }
 
   public static ApiWrite<BackupStarted> verify(String volume, BackupRequest request) {
@@ -56,8 +54,7 @@ public final class BackupsApi {
   }
 
   public static ApiWrite<String> planVerification(String volume, BackupRequest plan) {
-    return CallPath.of("skep", "volume-backups", volume, "verify-plan")
-        .post(plan);
+    return CallPath.of("skep", "volume-backups", volume, "verify-plan").post(plan);
   }
 
   public static ApiWrite<BackupStarted> restic(String volume, BackupRequest request) {
@@ -79,7 +76,6 @@ public final class BackupsApi {
       String nodeId, List<ServiceSpec> services) {
     return CallPath.of("skep", "restore-nodes", nodeId)
         .post("{\"Services\":%s}".formatted(ModelJson.write(services)))
-        .map(body -> ModelJson.readList(String.class, body).stream().findFirst())
-        ;
+        .map(body -> ModelJson.readList(String.class, body).stream().findFirst());
   }
 }

@@ -1,7 +1,6 @@
 package skep.common;
 
 import java.util.List;
-import java.util.Optional;
 import skep.client.ImageRequests.ResolveImages;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.client.ImageRequests.TaggedImage;
@@ -49,8 +48,7 @@ public final class ImagesApi {
     return CallPath.of("skep", "images", "resolve")
         .flag("registry", ignoresPushed)
         .query(new ResolveImages(images))
-        .map(body -> ModelJson.readList(ResolvedImage.class, body))
-        ;
+        .map(body -> ModelJson.readList(ResolvedImage.class, body));
   }
 
   /// Asks the leader to send the node the swarm's registry login for the image, if there is one.
@@ -59,19 +57,15 @@ public final class ImagesApi {
   }
 
   public static ApiRead<List<RegistryLogin>> logins() {
-    return CallPath.of("skep", "registries")
-        .list(RegistryLogin.class);
+    return CallPath.of("skep", "registries").list(RegistryLogin.class);
   }
 
   public static ApiWrite<Value> login(Value login) {
-    return CallPath.of("skep", "registries")
-        .post(login)
-        .map(JsonText::read);
+    return CallPath.of("skep", "registries").post(login).map(JsonText::read);
   }
 
   public static ApiWrite<String> logout(String registry) {
-    return CallPath.of("skep", "registries", registry)
-        .delete();
+    return CallPath.of("skep", "registries", registry).delete();
   }
 
   public static ApiWrite<CheckedLogins> checkLogins() {

@@ -43,15 +43,12 @@ public final class IngressApi {
   }
 
   public static ApiRead<List<MaintenanceInfo>> maintenance() {
-    return CallPath.of("skep", "maintenance")
-        .list(MaintenanceInfo.class);
+    return CallPath.of("skep", "maintenance").list(MaintenanceInfo.class);
   }
 
   public static ApiWrite<String> beginMaintenance(
       String name, boolean isProject, MaintenanceSpec spec) {
-    return CallPath.of("skep", "maintenance", name)
-        .flag("project", isProject)
-        .post(spec);
+    return CallPath.of("skep", "maintenance", name).flag("project", isProject).post(spec);
   }
 
   public static ApiWrite<String> endMaintenance(String name) {

@@ -36,8 +36,12 @@ public final class LogsRequest extends ApiStream {
   }
 
   public LogsRequest matching(Optional<LogPattern> pattern) {
-    return new LogsRequest(
-        target.withIfPresent("match", pattern.map(it -> it.pattern().pattern())));
+    return pattern.map(it -> matching(it.pattern().pattern())).orElse(this);
+  }
+
+  /// @param regex empty: all lines
+  public LogsRequest matching(String regex) {
+    return regex.isEmpty() ? this : new LogsRequest(target.with("match", regex));
   }
 
   public LogsRequest since(Optional<String> time) {
@@ -57,10 +61,16 @@ public final class LogsRequest extends ApiStream {
     return withList(SavedLogs.PARAMETER, names);
   }
 
-  /// @param names the names of the sources, so that the stream can follow a service that is removed
-  ///   and created again
+  /// Names the sources, so that the logs include a service that was removed and created again.
+  public LogsRequest named(List<String> names) {
+    return withList("names", names);
+  }
+
+  /// Keeps the stream open for new lines.
+  ///
+  /// @param names see [#named]
   public LogsRequest following(List<String> names) {
-    return new LogsRequest(target.flag("follow", true)).withList("names", names);
+    return new LogsRequest(target.flag("follow", true)).named(names);
   }
 
   private LogsRequest withList(String name, List<String> values) {

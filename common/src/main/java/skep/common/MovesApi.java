@@ -12,8 +12,7 @@ public final class MovesApi {
   private MovesApi() {}
 
   public static ApiRead<List<VolumeMove>> list() {
-    return CallPath.of("skep", "volume-moves")
-        .list(VolumeMove.class);
+    return CallPath.of("skep", "volume-moves").list(VolumeMove.class);
   }
 
   public static ApiRead<VolumeMove> get(String id) {

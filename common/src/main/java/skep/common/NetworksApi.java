@@ -2,6 +2,7 @@ package skep.common;
 
 import java.util.List;
 import java.util.Map;
+import skep.client.NetworkProblem;
 import skep.client.NetworkRequests.NetworkCreated;
 import skep.client.NetworkRequests.NetworkResource;
 import skep.client.NetworkRequests.NetworksPruned;
@@ -14,6 +15,11 @@ public final class NetworksApi {
 
   public static ApiRead<List<Network>> list() {
     return CallPath.of("skep", "networks").list(Network.class);
+  }
+
+  /// Lists what the nodes report as wrong with their networks.
+  public static ApiRead<List<NetworkProblem>> problems() {
+    return CallPath.of("skep", "networks", "problems").list(NetworkProblem.class);
   }
 
   /// The networks in Docker's form.

@@ -38,9 +38,7 @@ public final class NodesApi {
   }
 
   public static ApiRead<List<NodeDisks>> disks(Optional<String> name) {
-    return CallPath.of("skep", "disks")
-        .withIfPresent("node", name)
-        .list(NodeDisks.class);
+    return CallPath.of("skep", "disks").withIfPresent("node", name).list(NodeDisks.class);
   }
 
   public static ApiWrite<String> announceRestart(String id, Duration gracePeriod) {
@@ -53,7 +51,7 @@ public final class NodesApi {
     return CallPath.of("skep", "nodes", id, "rejoin-ticket").post("");
   }
 
-  /// Lists the hosts that `skep bootstrap` manages. 
+  /// Lists the hosts that `skep bootstrap` manages.
   public static ApiRead<HostList> hosts() {
     return CallPath.of("skep", "hosts").one(HostList.class);
   }

@@ -20,7 +20,6 @@ import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.common.Retries.SlowNode;
 import skep.common.Retries.UnknownOutcome;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -129,7 +128,7 @@ public final class RetryingApi implements Api {
             try {
               return request.get();
             } catch (ApiException e) {
-              
+
               var node = slowNode.apply(e);
               throw node.isEmpty() ? e : new SlowNode(node, e);
             }

@@ -12,8 +12,7 @@ import skep.text.GoDuration;
 public record RevisionsApi(String noun, String name) {
   /// Lists the revisions, oldest first.
   public ApiRead<List<RevisionInfo>> list() {
-    return CallPath.of("skep", noun + "s", name, "revisions")
-        .list(RevisionInfo.class);
+    return CallPath.of("skep", noun + "s", name, "revisions").list(RevisionInfo.class);
   }
 
   /// Requests the changes that a rollback would make.

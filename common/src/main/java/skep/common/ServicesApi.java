@@ -2,8 +2,6 @@ package skep.common;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import skep.client.ApiException;
 import skep.client.DataWarning;
 import skep.client.SavedLogs;
 import skep.client.ServiceCreated;
@@ -97,9 +95,7 @@ public final class ServicesApi {
   }
 
   public static ApiWrite<List<SavedLogs>> purgeLogs(List<String> names) {
-    return saved(names)
-        .delete()
-        .map(body -> ModelJson.readList(SavedLogs.class, body));
+    return saved(names).delete().map(body -> ModelJson.readList(SavedLogs.class, body));
   }
 
   private static CallPath saved(List<String> names) {

@@ -1,6 +1,5 @@
 package skep.common;
 
-import skep.client.ApiException;
 import skep.client.StackDocument.StackChanges;
 import skep.model.ModelJson;
 
@@ -51,7 +50,6 @@ public final class StackRequest {
     return target
         .flag("dryRun", true)
         .query(document)
-        .map(body -> ModelJson.read(StackChanges.class, body))
-        ;
+        .map(body -> ModelJson.read(StackChanges.class, body));
   }
 }

@@ -1,12 +1,14 @@
 package skep.common;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import skep.client.DataWarning;
 import skep.client.ProjectChange.ServicesSource;
 import skep.client.RevisionInfo;
+import skep.client.StackRead;
 import skep.client.StackState;
 import skep.model.ClusterObject;
 import skep.model.KeptImages.KeptImage;
@@ -25,8 +27,45 @@ public final class StacksApi {
   }
 
   public static ApiRead<StackState> state(String stack) {
-    return CallPath.of("skep", "stacks", stack)
-        .one(StackState.class);
+    return state(stack, List.of());
+  }
+
+  /// Requests the state together with the responses to other reads; see [#includedResponses].
+  public static ApiRead<StackState> state(String stack, Collection<StackRead> reads) {
+    var state = CallPath.of("skep", "stacks", stack);
+    var names = String.join(",", reads.stream().map(StackRead::name).toList());
+    return (reads.isEmpty() ? state : state.with(StackRead.PARAMETER, names)).one(StackState.class);
+  }
+
+  /// Returns the responses that came with a state, by the path and query of their own requests.
+  public static Map<String, String> includedResponses(String stack, StackState state) {
+    var responses = new HashMap<String, String>();
+    for (var read : StackRead.values()) {
+      var body = state.reads().get(read.name());
+      if (body != null) {
+        responses.put(request(stack, read).path().toString(), body);
+      }
+    }
+    return responses;
+  }
+
+  private static ApiRead<?> request(String stack, StackRead read) {
+    return switch (read) {
+      case ALL_SERVICES -> ServicesApi.list();
+      case SERVICES -> ServicesApi.ofStack(stack);
+      case TASKS -> TasksApi.ofStack(stack);
+      case NODES -> NodesApi.list();
+      case NETWORKS -> NetworksApi.list();
+      case VOLUMES -> VolumesApi.list();
+      case IMAGES -> ImagesApi.list();
+      case ROUTES -> IngressApi.routes();
+      case BLOCKED_PORTS -> IngressApi.blockedPorts(false);
+      case ORIGINS -> origins();
+      case VARIABLES -> variables(stack);
+      case KEPT_IMAGES -> keptImages(stack);
+      case WHOAMI -> UsersApi.caller();
+      case STATUS -> ManagersApi.status();
+    };
   }
 
   /// Lists the revisions, oldest first. The daemon responds with 404 for an unknown stack.
@@ -39,9 +78,7 @@ public final class StacksApi {
   }
 
   public static ApiRead<ProjectVariables> variables(String stack) {
-    return CallPath.of("skep", "stacks", stack, "variables")
-        .one(ProjectVariables.class)
-        ;
+    return CallPath.of("skep", "stacks", stack, "variables").one(ProjectVariables.class);
   }
 
   public static ApiRead<List<ProjectSource>> sources(String stack) {
@@ -53,14 +90,11 @@ public final class StacksApi {
       String stack, Optional<Long> release) {
     return CallPath.of("skep", "stacks", stack, "sources")
         .with("of", release.map(Object::toString).orElse("now"))
-        .list(ServicesSource.class)
-        ;
+        .list(ServicesSource.class);
   }
 
   public static ApiRead<List<KeptImage>> keptImages(String stack) {
-    return CallPath.of("skep", "stacks", stack, "kept-images")
-        .list(KeptImage.class)
-        ;
+    return CallPath.of("skep", "stacks", stack, "kept-images").list(KeptImage.class);
   }
 
   public static ApiWrite<String> forgetImages(String stack, List<String> services) {

@@ -9,9 +9,14 @@ import skep.client.DaemonInfo.DaemonVersion;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
 import skep.client.Incident;
+import skep.client.NodeUsage.UsageReport;
 import skep.client.OutgoingCheck;
+import skep.client.PastMinute;
 import skep.client.StatsHistory;
+import skep.model.ClusterObject.ObjectKind;
 import skep.model.ModelJson;
+import skep.model.Network;
+import skep.model.Volume;
 
 /// The routes about the daemon, its checks, and its history and statistics.
 public final class SystemApi {
@@ -32,6 +37,16 @@ public final class SystemApi {
   /// The state of the daemon's own node; `inactive` outside a swarm.
   public static ApiRead<SwarmInfo> membership() {
     return info().map(info -> info.swarm().orElseGet(() -> ModelJson.read(SwarmInfo.class, "{}")));
+  }
+
+  /// Lists the objects of a kind as they are stored, with their versions.
+  public static ApiRead<?> objects(ObjectKind<?> kind) {
+    if (kind.equals(Network.KIND)) {
+      return NetworksApi.list();
+    }
+    return kind.equals(Volume.KIND)
+        ? VolumesApi.homes()
+        : CallPath.of(kind.path().substring(1)).list(kind.type());
   }
 
   public static ApiRead<List<EngineSocketTask>> engineSockets() {
@@ -60,28 +75,65 @@ public final class SystemApi {
     return new ApiStream(CallPath.of("skep", "events").with("since", revision));
   }
 
+  /// Follows the events after a revision, with a bookmark for each revision that has no event.
+  public static ApiStream bookmarkedEventsAfter(long revision) {
+    return new ApiStream(eventsAfter(revision).target.flag("bookmarks", true));
+  }
+
+  /// The daemon responds with 404 for an unknown name.
+  ///
+  /// @param name of a stack, a node or another object, which may be gone; empty: everything
+  /// @param limit how many of the newest entries; 0: all
   public static ApiRead<ChangeHistory> changes(String name, Optional<Instant> since, int limit) {
-    return new CallPath(() -> ChangeHistory.path(name, since, limit))
+    return CallPath.of("skep", "changes")
+        .with("name", name)
+        .with("limit", limit)
+        .withIfPresent("since", since.map(SystemApi::seconds))
         .one(ChangeHistory.class);
   }
 
+  /// Requests what the managers have recorded in a range.
+  ///
+  /// @param name of a stack, a service, a node or a route; empty: all series. An unknown name gives
+  ///   none
+  /// @param points at most this many steps; fewer if there are very many series
   public static ApiRead<StatsHistory> stats(String name, Instant since, Instant until, int points) {
-    return new CallPath(() -> StatsHistory.path(name, since, until, points))
+    return history(name, points)
+        .with("since", seconds(since))
+        .with("until", seconds(until))
         .one(StatsHistory.class);
   }
 
-  /// Requests one data point for the last hour, by the manager's clock. 
+  /// Requests one data point for the last hour, by the manager's clock.
   public static ApiRead<StatsHistory> lastHour(String name) {
-    return CallPath.of("skep", "stats", "history")
-        .with("name", name)
-        .with("points", 1)
-        .one(StatsHistory.class);
+    return history(name, 1).one(StatsHistory.class);
   }
 
-  public static ApiRead<List<Incident>> incidents(long sinceSeconds) {
+  /// Requests what the managers have recorded of the minute that contains `at`.
+  public static ApiRead<PastMinute> minute(Instant at) {
+    return CallPath.of("skep", "stats", "minute").with("at", seconds(at)).one(PastMinute.class);
+  }
+
+  /// Lists the newest 1,000 incidents of a range, oldest first.
+  ///
+  /// @param until empty: now
+  public static ApiRead<List<Incident>> incidents(Instant since, Optional<Instant> until) {
     return CallPath.of("skep", "stats", "incidents")
-        .with("since", sinceSeconds)
-        .list(Incident.class)
-        ;
+        .with("since", seconds(since))
+        .withIfPresent("until", until.map(SystemApi::seconds))
+        .list(Incident.class);
+  }
+
+  /// Requests the present usage of the nodes and tasks. Only a leader responds.
+  public static ApiRead<UsageReport> usage() {
+    return CallPath.of("skep", "stats").one(UsageReport.class);
+  }
+
+  private static CallPath history(String name, int points) {
+    return CallPath.of("skep", "stats", "history").with("name", name).with("points", points);
+  }
+
+  private static long seconds(Instant time) {
+    return Math.max(0, time.getEpochSecond());
   }
 }

@@ -1,7 +1,6 @@
 package skep.common;
 
 import java.util.List;
-import java.util.Optional;
 import skep.client.UserRequests;
 import skep.client.UserRequests.LoginCheck;
 import skep.model.User;

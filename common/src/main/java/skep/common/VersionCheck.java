@@ -94,7 +94,8 @@ public final class VersionCheck implements CallGuard {
     }
     if (isUnknownRoute && isOlder(version, SkepVersion.CURRENT)) {
       var route = method + " " + pathAndQuery.split("\\?", 2)[0];
-      throw tooOld(version, "and this skep %s needs a newer one for %s".formatted(OWN_VERSION, route));
+      throw tooOld(
+          version, "and this skep %s needs a newer one for %s".formatted(OWN_VERSION, route));
     }
   }
 

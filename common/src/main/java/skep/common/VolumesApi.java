@@ -3,6 +3,7 @@ package skep.common;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import skep.client.DataWarning;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
 import skep.client.OtherSide;
@@ -25,8 +26,7 @@ public final class VolumesApi {
 
   /// Also lists the single files that can be backed up.
   public static ApiRead<List<VolumeInfo>> withFiles() {
-    return CallPath.of("skep", "volumes")
-        .flag("files", true).list(VolumeInfo.class);
+    return CallPath.of("skep", "volumes").flag("files", true).list(VolumeInfo.class);
   }
 
   /// Responds with 404 if a filter names an unknown object.
@@ -39,8 +39,12 @@ public final class VolumesApi {
   }
 
   public static ApiRead<List<Volume>> homes() {
-    return CallPath.of("skep", "volume-homes")
-        .list(Volume.class);
+    return CallPath.of("skep", "volume-homes").list(Volume.class);
+  }
+
+  /// Lists the warnings about data without a home, for the whole swarm.
+  public static ApiRead<List<DataWarning>> dataWarnings() {
+    return CallPath.of("skep", "data-warnings").list(DataWarning.class);
   }
 
   public static ApiRead<List<CopySize>> sizes(Optional<String> name) {

@@ -14,11 +14,11 @@ import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.Pacer;
 import skep.common.UserError;
 import skep.common.VersionCheck;
 import skep.common.WorkingDirectory;
-import skep.common.watch.SwarmWatch;
 import skep.model.User.UserRole;
 import skep.shell.command.QuorumFlag;
 import skep.shell.context.ConnectionConsole;
@@ -309,7 +309,7 @@ final class CurrentContext implements CommandRunner, Swarms {
     choose(words.getFirst());
     var reach = current();
     try {
-      var answered = SwarmWatch.status(reach.client()).source();
+      var answered = ManagersApi.status().from(reach.client()).source();
       if (console.isTerminal()) {
         console.line(reach.name() + ": " + answered + " answers");
       }

@@ -165,7 +165,7 @@ final class DaemonCommands implements CommandHandler {
     try (var api = new DaemonReads(swarm, console::warn, onStream, output)) {
       if (words.getFirst().equals(Program.COMPLETE)) {
         Supplier<Names> names =
-            () -> names(swarm, call.project()).withStored(wanted -> wanted.readFrom(api::get));
+            () -> names(swarm, call.project()).withStored(wanted -> wanted.readFrom(api));
         return new ShellCompletion(table(), console, names).run(words.subList(1, words.size()));
       }
       var context =

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.client.UserRequests;
 import skep.common.Exit;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
+import skep.common.UsersApi;
 import skep.shell.command.Command;
 import skep.shell.command.CommandTable;
 import skep.shell.context.DaemonEndpoint;
@@ -292,7 +292,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
       var user =
           program.endpoint().socket().isPresent()
               ? names.user()
-              : UserRequests.self(program.client());
+              : UsersApi.caller().from(program.client());
       program.noteRole(user.role());
       return names.withUser(user);
     } catch (ApiException | UnreachableException _) {

@@ -385,7 +385,8 @@ public final class Program {
   /// learns commands on where there is no daemon.
   static final class TrainingDaemon implements AutoCloseable {
     private static final String LENGTH = "Content-Length: ";
-    private static final String VERSION_LINE = "\r\n" + ApiClient.VERSION + ": " + SkepVersion.CURRENT;
+    private static final String VERSION_LINE =
+        "\r\n" + ApiClient.VERSION + ": " + SkepVersion.CURRENT;
 
     private final ServerSocketChannel server;
     private final Map<String, String> responses = new HashMap<>();

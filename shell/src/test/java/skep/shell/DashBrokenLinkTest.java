@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import skep.cluster.sim.VirtualSwarm;
-import skep.common.watch.SwarmWatch;
+import skep.common.ManagersApi;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -26,7 +26,7 @@ final class DashBrokenLinkTest {
   }
 
   private static SwarmView view(VirtualSwarm swarm) {
-    var status = SwarmWatch.status(swarm.client(1));
+    var status = ManagersApi.status().from(swarm.client(1));
     var objects = new ArrayList<ClusterObject>(list(swarm, "/nodes", Node.class));
     objects.addAll(list(swarm, "/services", Service.class));
     objects.addAll(list(swarm, "/tasks", Task.class));

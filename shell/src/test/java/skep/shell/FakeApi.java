@@ -15,18 +15,29 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.UserRequests;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
+import skep.model.ModelJson;
 
 /// Answers from a script; the last response of a route repeats. Writes down what it was asked.
 public final class FakeApi implements Api {
-  /// Lists that many commands read on the side. They are empty unless a test scripts them.
-  private static final Set<String> EMPTY_LISTS =
-      Set.of(
-          "GET /skep/images",
-          "GET /skep/saved-logs",
-          "GET /skep/maintenance",
-          "GET /skep/stack-origins");
+  /// The responses to the routes that commands read in passing, unless a test scripts others.
+  private static final Map<String, String> OF_EMPTY_SWARM =
+      Map.ofEntries(
+          Map.entry("GET /skep/whoami", ModelJson.write(UserRequests.OPERATOR)),
+          Map.entry("GET /certificates", "[]"),
+          Map.entry("GET /skep/data-warnings", "[]"),
+          Map.entry("GET /skep/images", "[]"),
+          Map.entry("GET /skep/ingress", "[]"),
+          Map.entry("GET /skep/logins", "[]"),
+          Map.entry("GET /skep/networks", "[]"),
+          Map.entry("GET /skep/networks/problems", "[]"),
+          Map.entry("GET /skep/routes", "[]"),
+          Map.entry("GET /skep/stats/incidents", "[]"),
+          Map.entry("GET /skep/volumes", "[]"),
+          Map.entry("POST /skep/images/resolve", "[]"),
+          Map.entry("POST /skep/registry-check", "{}"));
 
   /// `METHOD path?query body`, query decoded.
   public final List<String> calls = new ArrayList<>();
@@ -180,8 +191,8 @@ public final class FakeApi implements Api {
     int query = decoded.indexOf('?');
     var route = method + " " + (query < 0 ? decoded : decoded.substring(0, query));
     var script = responses.get(route);
-    if (script == null && EMPTY_LISTS.contains(route)) {
-      return "[]";
+    if (script == null && OF_EMPTY_SWARM.containsKey(route)) {
+      return OF_EMPTY_SWARM.get(route);
     }
     if (script == null) {
       throw new ApiException(404, "no answer scripted for " + route, "", "");

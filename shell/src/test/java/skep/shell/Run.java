@@ -154,6 +154,11 @@ public final class Run implements Pacer, NodeEntry {
     return this;
   }
 
+  /// Over any connection.
+  static Run over(Api api, String line) {
+    return of(api, line, false, FakeKeyboard.NOBODY, Map.of());
+  }
+
   /// With this table and these variables.
   public static Run with(
       CommandTable table, FakeApi api, Map<String, String> environment, String line) {

@@ -76,7 +76,6 @@ public final class SampleRecord {
         INCIDENTS,
         SampleShop.history().entries(),
         new TreeMap<>(Map.of("shop", List.of(release))),
-        
         "");
   }
 

@@ -12,11 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.client.ChangeHistory;
-import skep.client.Incident;
-import skep.client.PastMinute;
-import skep.client.StatsHistory;
 import skep.cluster.api.CommandHandler;
+import skep.common.SystemApi;
 import skep.model.HistoryEntry;
 import skep.model.SeriesKind;
 
@@ -45,18 +42,19 @@ final class DemoNightTest {
 
       var now = Instant.now();
       var since = now.minus(Duration.ofHours(25));
-      var incidents = Incident.read(api, since, now);
+      var incidents = SystemApi.incidents(since, Optional.of(now)).from(api);
       assertThat(incidents)
           .extracting(incident -> incident.problem().name())
           .containsExactlyInAnyOrder("api", "api", "shop.localhost", "node5");
-      var entries = ChangeHistory.read(api, "", Optional.empty(), 0).entries();
+      var entries = SystemApi.changes("", Optional.empty(), 0).from(api).entries();
       assertThat(entries)
           .extracting(HistoryEntry::action)
           .endsWith("update", "task failed", "task failed", "roll back", "down", "back");
       Await.await(
           "the whole day is written",
           () ->
-              StatsHistory.read(api, "api", since, now, 1)
+              SystemApi.stats("api", since, now, 1)
+                  .from(api)
                   .find(SeriesKind.SERVICE, "api")
                   .flatMap(series -> series.total().memoryKills())
                   .equals(Optional.of(6L)));
@@ -69,7 +67,10 @@ final class DemoNightTest {
         }
         if (entry.action().equals("task failed")) {
           var numbers =
-              PastMinute.read(api, entry.time()).numbers(SeriesKind.SERVICE, "api").orElseThrow();
+              SystemApi.minute(entry.time())
+                  .from(api)
+                  .numbers(SeriesKind.SERVICE, "api")
+                  .orElseThrow();
           assertThat(numbers.memoryKills()).contains(entry.count());
           assertThat(numbers.memoryBytes()).isEqualTo(numbers.memoryLimitBytes());
         }

@@ -32,11 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
-import skep.client.ChangeHistory;
 import skep.client.StackDocument.StackChanges;
 import skep.cluster.Programs;
 import skep.cluster.StackFile;
 import skep.compose.ProjectOptions;
+import skep.common.SystemApi;
 import skep.compose.StackSpecs;
 import skep.model.ModelJson;
 import skep.model.Service;
@@ -127,7 +127,8 @@ final class DockerClientsTest {
     assertThat(run(manager, "sh", "-c", "! docker node rm beta"))
         .containsPattern("rpc error: code = FailedPrecondition desc = node \\w+ is not down");
     var last =
-        ChangeHistory.read(ApiClient.unix(Path.of(manager.getPath())), "", Optional.empty(), 0)
+        SystemApi.changes("", Optional.empty(), 0)
+            .from(ApiClient.unix(Path.of(manager.getPath())))
             .entries()
             .reversed()
             .stream()

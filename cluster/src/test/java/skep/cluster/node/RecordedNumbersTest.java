@@ -7,16 +7,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.base.Directories;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.client.Incident;
-import skep.client.PastMinute;
 import skep.client.PastProblem;
-import skep.client.StatsHistory;
 import skep.cluster.stats.StatsTicker;
+import skep.common.SystemApi;
 import skep.model.SeriesKind;
 import skep.model.Task.TaskState;
 
@@ -63,8 +62,8 @@ final class RecordedNumbersTest {
       // A node spreads its first frame as in a large swarm, because it does not know the size yet.
       Await.await(
           "only node3 owes its numbers",
-          () -> PastMinute.read(api(demo, 5), minute).silentNodes().equals(List.of("node3")));
-      var past = PastMinute.read(api(demo, 5), minute);
+          () -> SystemApi.minute(minute).from(api(demo, 5)).silentNodes().equals(List.of("node3")));
+      var past = SystemApi.minute(minute).from(api(demo, 5));
       assertThat(past.problems()).map(PastProblem::name).contains("loop", "node3");
       var web = past.numbers(SeriesKind.SERVICE, "web").orElseThrow();
       assertThat(web.isPartial()).isTrue();
@@ -73,18 +72,19 @@ final class RecordedNumbersTest {
       assertThat(past.numbers(SeriesKind.STACK, "shop").orElseThrow().restarts().orElseThrow())
           .isPositive();
       assertThat(past.numbers(SeriesKind.NODE, "node4")).isPresent();
-      assertThat(Incident.read(api(demo, 2), minute, minute.plusSeconds(60)))
+      assertThat(
+              SystemApi.incidents(minute, Optional.of(minute.plusSeconds(60))).from(api(demo, 2)))
           .map(incident -> incident.problem().name())
           .contains("loop", "node3");
 
       var _ = demo.revive();
       var since = minute.minusSeconds(60);
       var until = minute.plusSeconds(60);
-      var expected = StatsHistory.read(api(demo, 1), "", since, until, 500);
+      var expected = SystemApi.stats("", since, until, 500).from(api(demo, 1));
       for (int number : List.of(2, 3)) {
         Await.await(
             "node" + number + " has the same",
-            () -> StatsHistory.read(api(demo, number), "", since, until, 500).equals(expected));
+            () -> SystemApi.stats("", since, until, 500).from(api(demo, number)).equals(expected));
       }
     }
   }

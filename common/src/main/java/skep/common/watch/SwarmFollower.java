@@ -18,16 +18,16 @@ import skep.client.ApiClient;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
-import skep.client.NodeUsage.UsageReport;
 import skep.client.SwarmEvent;
-import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
+import skep.common.ApiRead;
+import skep.common.ApiStream;
+import skep.common.ManagersApi;
+import skep.common.SystemApi;
 import skep.common.VersionCheck;
-import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ModelJson;
-import skep.model.Network;
 import skep.model.Node;
 import skep.model.Volume;
 import skep.text.JsonText;
@@ -76,7 +76,7 @@ final class SwarmFollower implements AutoCloseable {
     void wake();
 
     /// Opens a stream of lines, and returns what closes it.
-    Runnable stream(String path, LineHandler handler);
+    Runnable stream(ApiStream request, LineHandler handler);
 
     Instant now();
   }
@@ -103,13 +103,13 @@ final class SwarmFollower implements AutoCloseable {
   SwarmFollower(ApiClient client, boolean isDetailed, Driver driver) {
     this.client = client;
     this.driver = driver;
-    this.reader =
-        new ViewReader(path -> {
-          var response = client.begin(path.toString());
-          return () -> response.get().body();
-        });
+    this.reader = new ViewReader(this::begin);
     this.volumePoller = new VolumePoller(client, reader, isDetailed);
     this.isDetailed = isDetailed;
+  }
+
+  private <T> Supplier<T> begin(ApiRead<T> read) {
+    return read.begin(client);
   }
 
   /// Makes the next heartbeat read everything again. Any thread may call it.
@@ -141,7 +141,9 @@ final class SwarmFollower implements AutoCloseable {
       }
       // A member of a swarm that finds no manager for a moment has not left that swarm.
       boolean isRefusal = e.kind().filter(Set.of("NO_MANAGER", "NO_LEADER")::contains).isEmpty();
-      return lost(e.status() == NOT_FOUND ? OTHER_API + message : message, isRefusal ? LossKind.REFUSED : LossKind.UNREACHABLE);
+      return lost(
+          e.status() == NOT_FOUND ? OTHER_API + message : message,
+          isRefusal ? LossKind.REFUSED : LossKind.UNREACHABLE);
     } catch (UnreachableException e) {
       return lost(String.valueOf(e.getMessage()), LossKind.UNREACHABLE);
     } catch (IllegalArgumentException e) {
@@ -163,7 +165,7 @@ final class SwarmFollower implements AutoCloseable {
     SwarmObjects objects;
     Observation observation;
     try {
-      var pendingSwarm = client.begin("/swarm");
+      var pendingSwarm = ManagersApi.swarm().beginRaw(client);
       var pendingObjects = beginObjects(client);
       var pendingObservation = beginObservation();
       swarm = pendingSwarm.get();
@@ -177,7 +179,7 @@ final class SwarmFollower implements AutoCloseable {
       report(beginObservation().get());
       return;
     }
-    var cluster = ModelJson.read(Cluster.class, swarm.body());
+    var cluster = ManagersApi.swarm().parse(swarm.body());
     var named =
         objects.with(new ObjectChange(objects.revision(), cluster.updatedAt(), false, cluster, ""));
     // The objects come first, so that a new status never stands above old rows.
@@ -204,11 +206,11 @@ final class SwarmFollower implements AutoCloseable {
 
   private Supplier<Observation> beginObservation() {
     long begun = System.nanoTime();
-    var own = client.begin("/skep/status");
+    var own = ManagersApi.status().beginRaw(client);
     var observed = reader.beginObserved();
     return () -> {
       var response = own.get();
-      var status = ModelJson.read(SwarmStatus.class, response.body());
+      var status = ManagersApi.status().parse(response.body());
       var latency = Duration.ofNanos(System.nanoTime() - begun);
       var via = status.source().isEmpty() ? "this node" : status.source();
       var live = new DaemonConnection.Live(via, latency, withheld);
@@ -249,8 +251,7 @@ final class SwarmFollower implements AutoCloseable {
   /// Requests the usage of nodes and tasks, which needs a leader.
   private void measure() throws InterruptedException {
     try {
-      var report = ModelJson.read(UsageReport.class, client.get("/skep/stats").bytes());
-      driver.report(new SwarmNews.Measured(report));
+      driver.report(new SwarmNews.Measured(SystemApi.usage().from(client)));
     } catch (ApiException _) {
       // The status reports that there is no leader.
     }
@@ -272,36 +273,23 @@ final class SwarmFollower implements AutoCloseable {
   static LongFunction<SwarmObjects> beginObjects(ApiClient client) {
     var responses = new LinkedHashMap<ObjectKind<?>, Supplier<ApiAnswer>>();
     for (var kind : ObjectKind.all()) {
-      if (kind.isReadable()) {
-        // `/networks` is in Docker's own form, without versions.
-        responses.put(
-            kind, client.begin(kind.equals(Network.KIND) ? "/skep/networks" : kind.path()));
+      if (kind.isReadable() || kind.equals(Volume.KIND)) {
+        responses.put(kind, SystemApi.objects(kind).beginRaw(client));
       }
     }
-    var homes = client.begin("/skep/volume-homes");
-    return revision -> readObjects(responses, homes, revision);
+    return revision -> readObjects(responses, revision);
   }
 
   private static SwarmObjects readObjects(
-      Map<ObjectKind<?>, Supplier<ApiAnswer>> responses, Supplier<ApiAnswer> homes, long newest) {
+      Map<ObjectKind<?>, Supplier<ApiAnswer>> responses, long newest) {
     var objects = new ArrayList<ClusterObject>();
     long revision = newest;
     for (var pending : responses.entrySet()) {
       var response = pending.getValue().get();
-      // Tasks are the last kind.
+      // Tasks are the last kind, so that they can share the specs of their services.
       var known = SwarmObjects.of(revision, objects);
       objects.addAll(ModelJson.readList(pending.getKey().type(), response.bytes(), known::sharing));
       revision = Math.min(revision, revision(response).orElse(1L));
-    }
-    try {
-      var response = homes.get();
-      objects.addAll(ModelJson.readList(Volume.class, response.bytes()));
-      revision = Math.min(revision, revision(response).orElse(revision));
-    } catch (ApiException e) {
-      // A daemon of a version without volumes has none.
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
     }
     return SwarmObjects.of(revision, objects);
   }
@@ -343,17 +331,13 @@ final class SwarmFollower implements AutoCloseable {
       long from = isDetailed && !hasPast ? Math.max(0, loaded - PAST) : loaded;
       hasPast = true;
       try {
-        closer = driver.stream(path(from), this);
+        closer = driver.stream(SystemApi.bookmarkedEventsAfter(from), this);
       } catch (ApiException e) {
         if (e.status() != GONE || from == loaded) {
           throw e;
         }
-        closer = driver.stream(path(loaded), this);
+        closer = driver.stream(SystemApi.bookmarkedEventsAfter(loaded), this);
       }
-    }
-
-    private static String path(long since) {
-      return "/skep/events?since=" + since + "&bookmarks=1";
     }
 
     /// Waits for a change that is being reported, which must not follow the next reading.

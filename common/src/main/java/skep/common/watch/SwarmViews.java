@@ -50,18 +50,14 @@ public record SwarmViews(Api api) {
   private SwarmView read(
       Supplier<List<Service>> services, ApiRead<List<Task>> tasks, Supplier<SwarmStatus> status) {
     api.prefetch(tasks, NodesApi.list());
-    var reader =
-        new ViewReader(path -> {
-          api.prefetch(path);
-          return () -> api.get(path);
-        });
-    return reader.read(
-        () -> {
-          var objects = new ArrayList<ClusterObject>(services.get());
-          objects.addAll(api.get(tasks));
-          objects.addAll(api.get(NodesApi.list()));
-          return objects;
-        },
-        status);
+    return new ViewReader(this::begin)
+        .read(
+            () -> {
+              var objects = new ArrayList<ClusterObject>(services.get());
+              objects.addAll(api.get(tasks));
+              objects.addAll(api.get(NodesApi.list()));
+              return objects;
+            },
+            status);
   }
 }

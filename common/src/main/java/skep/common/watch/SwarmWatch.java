@@ -9,8 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
-import skep.client.SwarmStatus;
-import skep.model.ModelJson;
+import skep.common.ApiStream;
 import skep.view.SwarmObjects;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.SwarmNews;
@@ -64,11 +63,6 @@ public final class SwarmWatch implements AutoCloseable {
   public void close() {
     asking.interrupt();
     telling.interrupt();
-  }
-
-  /// The manager group as the daemon sees it.
-  public static SwarmStatus status(ApiClient client) {
-    return ModelJson.read(SwarmStatus.class, client.get("/skep/status").body());
   }
 
   /// All objects that users may see, with the revision of the oldest response: changes in between
@@ -133,8 +127,8 @@ public final class SwarmWatch implements AutoCloseable {
     }
 
     @Override
-    public Runnable stream(String path, LineHandler handler) {
-      return client.stream(path, handler)::close;
+    public Runnable stream(ApiStream request, LineHandler handler) {
+      return request.open(client, handler)::close;
     }
 
     @Override

@@ -8,19 +8,15 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.DataWarning;
-import skep.client.IngressPort;
-import skep.client.NetworkProblem;
-import skep.client.PushedImages.ImageUse;
-import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
+import skep.common.ApiRead;
+import skep.common.CertificatesApi;
+import skep.common.ImagesApi;
+import skep.common.IngressApi;
+import skep.common.NetworksApi;
 import skep.common.VersionCheck;
-import skep.model.Certificate;
+import skep.common.VolumesApi;
 import skep.model.ClusterObject;
-import skep.model.ModelJson;
-import skep.model.Network;
-import skep.model.VolumeInfo;
 import skep.view.SwarmObjects;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView;
@@ -29,23 +25,22 @@ import skep.watch.SwarmView.SwarmNews;
 import skep.watch.ViewPart;
 
 /// Reads the [parts][ViewPart] of a [SwarmView], once for a command and repeatedly for a
-/// [SwarmWatch]. All interfaces therefore follow the same rule: a part that the daemon
-/// refuses is empty, and is in [SwarmView#unread] with the reason.
+/// [SwarmWatch]. All interfaces therefore follow the same rule: a part that the daemon refuses is
+/// empty, and is in [SwarmView#unread] with the reason.
 ///
 /// Not thread-safe.
-public final class ViewReader {
-  
+final class ViewReader {
 
   private final Requests requests;
   private final SortedMap<ViewPart, String> unread = new TreeMap<>();
 
   /// Sends GET requests, several in one round trip.
-  public interface Requests {
-    /// Sends the request. The returned supplier waits for the response, and returns its body.
-    Supplier<String> begin(ApiPath path);
+  interface Requests {
+    /// Sends the request. The returned supplier waits for the response, and returns its result.
+    <T> Supplier<T> begin(ApiRead<T> read);
   }
 
-  public ViewReader(Requests requests) {
+  ViewReader(Requests requests) {
     this.requests = requests;
   }
 
@@ -53,9 +48,9 @@ public final class ViewReader {
   /// makes nothing overdue. Both suppliers are called after all other requests have been sent.
   ///
   /// @param objects the services, tasks and nodes
-  public SwarmView read(Supplier<List<ClusterObject>> objects, Supplier<SwarmStatus> status) {
-    var certificates = begin(ViewPart.CERTIFICATES, Certificate.class, ApiPath.of("certificates"));
-    var networks = begin(ViewPart.NETWORKS, Network.class, ApiPath.of("skep", "networks"));
+  SwarmView read(Supplier<List<ClusterObject>> objects, Supplier<SwarmStatus> status) {
+    var certificates = begin(ViewPart.CERTIFICATES, CertificatesApi.list());
+    var networks = begin(ViewPart.NETWORKS, NetworksApi.list());
     var observed = beginObserved();
     var data = beginData();
 
@@ -74,23 +69,17 @@ public final class ViewReader {
 
   /// Requests the reports that only the leader has.
   BiFunction<SwarmStatus, DaemonConnection.Live, SwarmNews.Observed> beginObserved() {
-    var ports = begin(ViewPart.PORTS, IngressPort.class, ApiPath.of("skep", "ingress"));
-    var routes = begin(ViewPart.ROUTES, RouteInfo.class, ApiPath.of("skep", "routes"));
-    var networks =
-        begin(
-            ViewPart.NETWORK_PROBLEMS,
-            NetworkProblem.class,
-            ApiPath.of("skep", "networks", "problems"));
+    var ports = begin(ViewPart.PORTS, IngressApi.ports());
+    var routes = begin(ViewPart.ROUTES, IngressApi.routes());
+    var networks = begin(ViewPart.NETWORK_PROBLEMS, NetworksApi.problems());
     return (status, connection) ->
         new SwarmNews.Observed(status, ports.get(), routes.get(), networks.get(), connection);
   }
 
   Supplier<SwarmData> beginData() {
-    var volumes =
-        begin(ViewPart.VOLUMES, VolumeInfo.class, ApiPath.of("skep", "volumes").with("files", "1"));
-    var warnings =
-        begin(ViewPart.DATA_WARNINGS, DataWarning.class, ApiPath.of("skep", "data-warnings"));
-    var images = begin(ViewPart.IMAGES, ImageUse.class, ApiPath.of("skep", "images"));
+    var volumes = begin(ViewPart.VOLUMES, VolumesApi.withFiles());
+    var warnings = begin(ViewPart.DATA_WARNINGS, VolumesApi.dataWarnings());
+    var images = begin(ViewPart.IMAGES, ImagesApi.list());
     return () -> new SwarmData(volumes.get(), warnings.get(), images.get());
   }
 
@@ -99,12 +88,12 @@ public final class ViewReader {
     return new TreeMap<>(unread);
   }
 
-  private <T> Supplier<List<T>> begin(ViewPart part, Class<T> type, ApiPath path) {
-    var response = requests.begin(path);
+  private <T> Supplier<List<T>> begin(ViewPart part, ApiRead<List<T>> read) {
+    var response = requests.begin(read);
     return () -> {
       unread.remove(part);
       try {
-        return ModelJson.readList(type, response.get());
+        return response.get();
       } catch (ApiException e) {
         unread.put(part, VersionCheck.reason(e));
         return List.of();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.model.ModelJson;
+import skep.common.VolumesApi;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopySize;
@@ -68,7 +68,7 @@ final class VolumePoller {
 
   private void measure() {
     try {
-      sizes = ModelJson.readList(CopySize.class, client.get("/skep/volume-sizes").bytes());
+      sizes = VolumesApi.sizes(Optional.empty()).from(client);
     } catch (ApiException | UnreachableException | IllegalArgumentException _) {
       // The last sizes stay; the watch itself reports a lost daemon.
     }

@@ -113,7 +113,8 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
 
   /// The caller, unless that is an administrator.
   public static Optional<User> deployer(PlanContext context) {
-    return Optional.of(context.get(UsersApi.caller())).filter(user -> user.role() != UserRole.ADMIN);
+    return Optional.of(context.get(UsersApi.caller()))
+        .filter(user -> user.role() != UserRole.ADMIN);
   }
 
   /// For a project that no flag names. CI often checks out into a directory with another name than

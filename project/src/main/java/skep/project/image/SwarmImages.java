@@ -9,6 +9,8 @@ import skep.client.PushedImages.ImageUse;
 import skep.common.ImagesApi;
 import skep.common.NodesApi;
 import skep.common.PlanContext;
+import skep.common.ProjectContext;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.NodeAbility;
 import skep.model.PushedImage;
@@ -19,8 +21,7 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
 
   public static SwarmImages read(PlanContext context) {
     context.prefetch(ImagesApi.list(), NodesApi.list());
-    var images =
-        context.get(ImagesApi.list());
+    var images = context.get(ImagesApi.list());
     return new SwarmImages(images, context.get(NodesApi.list()));
   }
 

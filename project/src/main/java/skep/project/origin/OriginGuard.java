@@ -22,7 +22,6 @@ import skep.model.RevisionSource;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.FileSelection;
 import skep.model.StackOrigin.OriginLocation;
-import skep.model.User;
 import skep.project.origin.Checkout.OriginMatch;
 import skep.project.origin.LastSwarm.NamedSwarm;
 import skep.view.SafeText;

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -20,7 +19,7 @@ import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.common.Pacer;
 import skep.common.ProjectContext;
-import skep.model.ModelJson;
+import skep.common.StacksApi;
 
 /// The daemon's API with a memory: all who read through it share one response to each request. The
 /// memory ends with a write and with a pause, so a loop that waits sees the swarm change.
@@ -43,29 +42,16 @@ public final class SwarmSnapshot implements Api, Pacer {
   ///   better message
   public Optional<StackState> load(String stack, Collection<StackRead> reads) {
     forget();
-    var path = ApiPath.of("skep", "stacks", stack);
-    if (!reads.isEmpty()) {
-      path.with(
-          StackRead.PARAMETER,
-          reads.stream().map(StackRead::name).collect(Collectors.joining(",")));
-    }
     StackState state;
     try {
-      state = ModelJson.read(StackState.class, api.get(path));
+      state = api.get(StacksApi.state(stack, reads));
     } catch (ApiException e) {
       if (e.status() != FORBIDDEN) {
         throw e;
       }
       return Optional.empty();
     }
-    for (var read : reads) {
-      var body = state.reads().get(read.name());
-      if (body != null) {
-        var own = ApiPath.of(read.path(stack).substring(1).split("/"));
-        read.label(stack).ifPresent(label -> own.filter("label", label));
-        responses.put(own.toString(), body);
-      }
-    }
+    responses.putAll(StacksApi.includedResponses(stack, state));
     return Optional.of(state);
   }
 

@@ -65,7 +65,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   @Override
   public SwarmMembership membership(RemoteHost host) throws HostException {
     var info = ask(host, SystemApi.info().json());
-    var self = SystemApi.membership().from(_ -> JsonText.write(info));
+    var self = SystemApi.membership().parse(JsonText.write(info));
     var version = ask(host, SystemApi.version()).version();
     var labels = new TreeMap<String, String>();
     if (!self.nodeId().isEmpty() && self.isActive()) {
@@ -160,8 +160,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   ///
   /// @throws HostException for a failure that a retry may resolve
   /// @throws UserError if the swarm refuses, or does not know the request
-  void keepHomes(RemoteHost manager, OtherSide other, boolean isDry)
-      throws HostException {
+  void keepHomes(RemoteHost manager, OtherSide other, boolean isDry) throws HostException {
 
     answer(() -> {
       try {

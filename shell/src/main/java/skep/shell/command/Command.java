@@ -56,8 +56,8 @@ public record Command(
     };
   }
 
-  /// Whether the command also works with a daemon that is too old for all others, because an upgrade
-  /// begins with it. A locked manager must be unlocked before it can be backed up.
+  /// Whether the command also works with a daemon that is too old for all others, because an
+  /// upgrade begins with it. A locked manager must be unlocked before it can be backed up.
   public boolean acceptsAnyVersion() {
     return List.of("bootstrap", "context", "version").contains(path.getFirst())
         || (path.getFirst().equals("swarm")

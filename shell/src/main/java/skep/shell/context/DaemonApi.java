@@ -64,7 +64,9 @@ public final class DaemonApi implements Api {
         client,
         endpoint.socket().isPresent(),
         endpoint.socket().map(Path::toString).orElseGet(endpoint::title),
-        endpoint.context().isEmpty() && endpoint.socket().isPresent() ? "" : endpoint.title(), new StaleReads(warnings), pin);
+        endpoint.context().isEmpty() && endpoint.socket().isPresent() ? "" : endpoint.title(),
+        new StaleReads(warnings),
+        pin);
   }
 
   /// A daemon of which nothing else is known.
@@ -76,7 +78,8 @@ public final class DaemonApi implements Api {
       ApiClient client,
       boolean isLocal,
       String place,
-      String title, StaleReads staleReads,
+      String title,
+      StaleReads staleReads,
       SwarmPin pin) {
     this.pin = pin;
     this.client = client;
@@ -92,7 +95,8 @@ public final class DaemonApi implements Api {
 
   @Override
   public Api acceptingAnyVersion() {
-    var api = new DaemonApi(VersionCheck.acceptingAny(client), isLocal, place, title, staleReads, pin);
+    var api =
+        new DaemonApi(VersionCheck.acceptingAny(client), isLocal, place, title, staleReads, pin);
     api.remote = remote;
     return api;
   }

@@ -12,6 +12,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
+import skep.common.SystemApi;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -83,7 +84,7 @@ record DaemonChannel(
     try {
       // Only a manager takes a user's ping.
       boolean readsInfo = asksMembership && !isOfUser;
-      var response = client.begin(readsInfo ? "/info" : "/_ping");
+      var response = (readsInfo ? SystemApi.info() : SystemApi.ping()).beginRaw(client);
       return () -> {
         try {
           var answer = response.get();

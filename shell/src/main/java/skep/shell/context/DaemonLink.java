@@ -7,8 +7,8 @@ import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.common.VersionCheck;
 
-/// A process's connection to the daemon of an endpoint. It connects when it is used, and refuses
-/// a daemon that is too old; see [VersionCheck].
+/// A process's connection to the daemon of an endpoint. It connects when it is used, and refuses a
+/// daemon that is too old; see [VersionCheck].
 ///
 /// @param remote finds a manager among the endpoint's hosts
 public record DaemonLink(
@@ -26,7 +26,8 @@ public record DaemonLink(
             ? ApiClient.unix(endpoint.socket().get(), hint)
             : remote.client();
     var person = ClaimedName.of(console.get().environment());
-    return new DaemonLink(endpoint, VersionCheck.requiringSupported(client.withPerson(person)), pin, remote);
+    return new DaemonLink(
+        endpoint, VersionCheck.requiringSupported(client.withPerson(person)), pin, remote);
   }
 
   /// The same link for a process that stays open: it keeps to its swarm, and tries the hosts that

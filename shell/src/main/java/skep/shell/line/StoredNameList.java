@@ -2,15 +2,19 @@ package skep.shell.line;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.RevisionInfo;
-import skep.client.SwarmReads;
 import skep.client.UnreachableException;
+import skep.common.Api;
+import skep.common.ApiRead;
 import skep.common.StacksApi;
+import skep.model.ProjectVariables;
 import skep.model.StatusTexts;
 
 /// A list of names that the swarm stores for one project. No watch reports these names, so Tab
@@ -26,17 +30,24 @@ public record StoredNameList(String stack, StoredKind kind) {
 
   /// The names with their descriptions; none if the daemon refuses or does not respond.
   public SequencedMap<String, String> read(ApiClient client) {
-    return readFrom(client.withTimeout(TIMEOUT));
+    var timed = client.withTimeout(TIMEOUT);
+    return names(variables -> variables.from(timed), releases -> releases.from(timed));
   }
 
-  public SequencedMap<String, String> readFrom(SwarmReads daemon) {
+  public SequencedMap<String, String> readFrom(Api daemon) {
+    return names(daemon::get, daemon::get);
+  }
+
+  private SequencedMap<String, String> names(
+      Function<ApiRead<ProjectVariables>, ProjectVariables> variables,
+      Function<ApiRead<List<RevisionInfo>>, List<RevisionInfo>> releases) {
     var names = new LinkedHashMap<String, String>();
     try {
       if (kind == StoredKind.VARIABLES) {
-        var stored = StacksApi.variables(stack).from(daemon);
+        var stored = variables.apply(StacksApi.variables(stack));
         stored.values().keySet().forEach(name -> names.put(name, ""));
       } else {
-        for (var release : StacksApi.revisions(stack).from(daemon).reversed()) {
+        for (var release : releases.apply(StacksApi.revisions(stack)).reversed()) {
           names.put(Long.toString(release.number()), describe(release, names.isEmpty()));
         }
       }

@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.common.UserError;
 import skep.common.UsersApi;
 import skep.model.User;
 import skep.model.User.UserRole;
@@ -33,7 +32,7 @@ public final class UserNames {
   public static SequencedMap<String, String> read(ApiClient client) {
     try {
       return of(UsersApi.list().from(client.withTimeout(TIMEOUT)));
-    } catch (ApiException | UnreachableException | UserError _) {
+    } catch (ApiException | UnreachableException _) {
       return new TreeMap<>();
     }
   }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.RouteInfo;
-import skep.client.StackState;
 import skep.client.TcpProbe;
 import skep.common.Exit;
 import skep.common.NodesApi;

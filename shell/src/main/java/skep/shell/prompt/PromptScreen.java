@@ -28,6 +28,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
 import skep.common.StacksApi;
+import skep.common.UsersApi;
 import skep.common.watch.SwarmWatch;
 import skep.model.User;
 import skep.model.User.UserRole;
@@ -249,7 +250,7 @@ final class PromptScreen implements AutoCloseable {
     }
     User found;
     try {
-      found = UserRequests.self(of.client());
+      found = UsersApi.caller().from(of.client());
     } catch (ApiException | UnreachableException _) {
       return; // the watch reports it
     }
@@ -508,8 +509,9 @@ final class PromptScreen implements AutoCloseable {
         case DaemonConnection.Opening _ -> List.of();
         case DaemonConnection.Live _ ->
             List.of("Tab completes, `help` lists the commands, Ctrl-D leaves.");
-        case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD -> List.of(reach.name() + " needs an upgrade: " + lost.why());
- case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
+        case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD ->
+            List.of(reach.name() + " needs an upgrade: " + lost.why());
+        case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
             begin("This host's daemon is in no swarm yet.", "");
         case DaemonConnection.Lost lost when !reach.isLocal() ->
             List.of(

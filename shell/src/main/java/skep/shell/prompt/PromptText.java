@@ -25,8 +25,9 @@ public record PromptText(String text, Tone tone) {
     var waiting = isAscii ? "..." : "…";
     return switch (view.connection()) {
       case DaemonConnection.Opening _ -> framed(context, waiting, Tone.WARNING, isAscii);
-      case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD -> framed(context, "needs an upgrade", Tone.BAD, isAscii);
- case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
+      case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD ->
+          framed(context, "needs an upgrade", Tone.BAD, isAscii);
+      case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
           framed(context, "no swarm", Tone.WARNING, isAscii);
       case DaemonConnection.Lost lost ->
           framed(context, offline(view, lost, now, isAscii), Tone.BAD, isAscii);

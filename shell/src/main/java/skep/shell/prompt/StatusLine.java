@@ -34,7 +34,7 @@ public final class StatusLine {
     switch (view.connection()) {
       case DaemonConnection.Opening _ -> parts.add("connecting");
       case DaemonConnection.Lost lost when lost.kind() == LossKind.TOO_OLD -> parts.add(lost.why());
- case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
+      case DaemonConnection.Lost lost when lost.kind() == LossKind.REFUSED ->
           parts.add("not in a swarm: " + lost.why());
       case DaemonConnection.Lost lost -> {
         var age = QuorumText.age(Duration.between(lost.since(), now));

@@ -6,7 +6,7 @@ import java.util.function.IntSupplier;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.common.watch.SwarmWatch;
+import skep.common.ManagersApi;
 import skep.model.User.UserRole;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.line.Names;
@@ -38,7 +38,7 @@ public record SwarmConnection(String name, Site site, ApiClient client, int swit
   /// @return who answered; empty: nobody, or a daemon in no swarm
   public Optional<String> connect() {
     try {
-      return Optional.of(SwarmWatch.status(client).source());
+      return Optional.of(ManagersApi.status().from(client).source());
     } catch (ApiException | UnreachableException _) {
       // the prompt says so
       return Optional.empty();

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.ChangeHistory;
@@ -53,7 +54,7 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
     boolean isFolded = List.of("", "table").contains(arguments.text("--format"));
     var project = arguments.text(ProjectScope.NAME.name());
     long limit = isFolded || !project.isEmpty() ? 0 : Math.min(tail.orElse(0L), 1_000_000);
-    var incidents = SystemApi.incidents(Math.max(0, since.map(Instant::getEpochSecond).orElse(0L)));
+    var incidents = SystemApi.incidents(since.orElse(Instant.EPOCH), Optional.empty());
     if (isFolded) {
       context.prefetch(incidents);
     }

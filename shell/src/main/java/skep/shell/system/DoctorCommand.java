@@ -26,7 +26,6 @@ import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.ProbeReport;
-import skep.client.RegistryRequests.CheckedLogins;
 import skep.client.SwarmStatus;
 import skep.client.TcpProbe;
 import skep.client.UnreachableException;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
+import skep.common.ApiStream;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -35,8 +36,8 @@ public final class SteppedWatch implements AutoCloseable {
               public void wake() {}
 
               @Override
-              public Runnable stream(String path, LineHandler handler) {
-                return streams.apply(path, handler);
+              public Runnable stream(ApiStream request, LineHandler handler) {
+                return streams.apply(request.toString(), handler);
               }
 
               @Override

@@ -50,7 +50,9 @@ class PromptTest {
 
   private static SwarmView lost(SwarmView before, String why, boolean isAnswered) {
     var since = Views.NOW.minusSeconds(4);
-    var lost = new DaemonConnection.Lost(why, isAnswered ? LossKind.REFUSED : LossKind.UNREACHABLE, 1, since, Views.NOW);
+    var lost =
+        new DaemonConnection.Lost(
+            why, isAnswered ? LossKind.REFUSED : LossKind.UNREACHABLE, 1, since, Views.NOW);
     return before.after(List.of(new SwarmNews.Disconnected(lost)), Views.NOW);
   }
 

@@ -28,6 +28,7 @@ import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.UserRequests;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.UsersApi;
 import skep.model.ModelJson;
 import skep.model.User;
 import skep.shell.Run;
@@ -133,8 +134,8 @@ final class UsersInSwarmTest {
     root("user add ann --key DIR/3.pub --role view --stack shop").exits(0);
     var ann = client(3, 2);
 
-    assertThat(UserRequests.self(ann).name()).isEqualTo("ann");
-    assertThat(UserRequests.self(swarm.client())).isEqualTo(UserRequests.OPERATOR);
+    assertThat(UsersApi.caller().from(ann).name()).isEqualTo("ann");
+    assertThat(UsersApi.caller().from(swarm.client())).isEqualTo(UserRequests.OPERATOR);
     for (var line :
         List.of(
             "service ls",
@@ -294,7 +295,7 @@ final class UsersInSwarmTest {
   }
 
   private static void expireSoon(String name) {
-    var user = UserRequests.self(client(8, 1));
+    var user = UsersApi.caller().from(client(8, 1));
     var key = user.keys().getFirst().withExpiry(Optional.of(swarm.now().plusSeconds(1)));
     var changed =
         new User(name, user.version(), user.updatedAt(), user.role(), List.of(key), user.grants());

@@ -24,7 +24,6 @@ public record RecordedData(
     List<Incident> incidents,
     List<HistoryEntry> changes,
     SortedMap<String, List<RevisionInfo>> revisions,
-    
     String gap) {
 
   public static final RecordedData NOTHING =

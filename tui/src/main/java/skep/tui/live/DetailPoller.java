@@ -9,16 +9,14 @@ import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.ChangeHistory;
-import skep.client.PushedImages;
-import skep.client.PushedImages.ImageUse;
-import skep.client.RevisionInfo;
 import skep.client.UnreachableException;
+import skep.common.FilesApi;
+import skep.common.ImagesApi;
+import skep.common.StacksApi;
+import skep.common.SystemApi;
 import skep.common.VersionCheck;
 import skep.model.ModelJson;
 import skep.model.RehearsalReport;
-import skep.text.JsonText;
 import skep.tui.lists.Fetched;
 import skep.tui.model.CommandRuns;
 import skep.tui.model.DashEvent;
@@ -95,17 +93,13 @@ final class DetailPoller implements AutoCloseable {
   private Fetched read(Fetched.Request request) {
     try {
       return switch (request) {
-        case Fetched.Request.Images _ ->
-            Fetched.of(ModelJson.readList(ImageUse.class, client.get(PushedImages.PATH).bytes()));
-        case Fetched.Request.Revisions wanted -> {
-          var path = ApiPath.of("skep", "stacks", wanted.stack(), "revisions");
-          yield Fetched.of(
-              wanted, ModelJson.readList(RevisionInfo.class, client.get(path.toString()).bytes()));
-        }
+        case Fetched.Request.Images _ -> Fetched.of(ImagesApi.list().from(client));
+        case Fetched.Request.Revisions wanted ->
+            Fetched.of(wanted, StacksApi.revisions(wanted.stack()).from(client));
         case Fetched.Request.FileUsers wanted ->
             Fetched.of(
                 wanted,
-                JsonText.read(client.get("/skep/file-users").body()).items().stream()
+                FilesApi.users().from(client).items().stream()
                     .map(row ->
                         new Fetched.FileUser(
                             row.get("ID").text(), row.get("Kind").text(), row.get("Name").text()))
@@ -120,7 +114,7 @@ final class DetailPoller implements AutoCloseable {
         case Fetched.Request.Changes changes -> {
           int limit = changes.subject().isEmpty() ? ENTRIES : ENTRIES_OF_SERVICE;
           yield Fetched.of(
-              changes, ChangeHistory.read(client, changes.subject(), Optional.empty(), limit));
+              changes, SystemApi.changes(changes.subject(), Optional.empty(), limit).from(client));
         }
       };
     } catch (ApiException e) {

@@ -18,10 +18,10 @@ import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.SavedLogs;
 import skep.client.UnreachableException;
+import skep.common.LogsRequest;
 import skep.common.VersionCheck;
 import skep.model.ModelJson;
 import skep.tui.lists.Ref;
@@ -54,7 +54,6 @@ final class LogFeed implements AutoCloseable {
 
   /// A log that has ended goes on if its container is started again.
   private static final int ENDED_RETRY_MS = 5000;
-
 
   private final ApiClient client;
   private final Consumer<DashEvent> sink;
@@ -132,8 +131,7 @@ final class LogFeed implements AutoCloseable {
   private void read(LogFetch fetch, LogScanner.Request request, Predicate<List<LogLine>> taker)
       throws InterruptedException {
     var inbox = new Inbox();
-    try (var _ =
-        client.stream(path(fetch.subject().narrowed(fetch.filter()), request).toString(), inbox)) {
+    try (var _ = logs(fetch.subject().narrowed(fetch.filter()), request).open(client, inbox)) {
       while (true) {
         var lines = inbox.next(request.isFollowing());
         if (!taker.test(lines)
@@ -147,10 +145,10 @@ final class LogFeed implements AutoCloseable {
   }
 
   /// Logs are asked for by name, because a service has a new id after `down` and `up`, and none
-  /// while it is gone. Leaders that know no `names` take the ids.
-  static ApiPath path(LogSubject subject, LogScanner.Request request) {
+  /// while it is gone.
+  static LogsRequest logs(LogSubject subject, LogScanner.Request request) {
     var about = subject.about();
-    var path = asLines(ApiPath.of("skep", "logs"));
+
     var names =
         switch (about.kind()) {
           case SEARCH -> SavedLogs.ALL;
@@ -160,59 +158,43 @@ final class LogFeed implements AutoCloseable {
                   + (subject.name().equals(about.id()) ? "" : "," + about.id());
           default -> about.id();
         };
-    path.with("names", names);
-    if (!subject.ids().isEmpty()) {
-      path.with("of", String.join(",", subject.ids()));
-    }
-    if (!subject.pattern().isEmpty()) {
-      path.with("match", subject.pattern());
-    }
+    var logs =
+        LogsRequest.merged(subject.ids())
+            .named(List.of(names))
+            .matching(subject.pattern())
+            .since(
+                Optional.of(request.since()).filter(Instant.EPOCH::isBefore).map(LogFeed::seconds))
+            .until(Optional.of(request.until()).filter(Instant.MAX::isAfter).map(LogFeed::seconds));
     if (request.withSaved()) {
-      path.with(SavedLogs.PARAMETER, about.kind() == Ref.Kind.STACK ? about.id() : names);
-    }
-    if (request.since().isAfter(Instant.EPOCH)) {
-      path.with("since", seconds(request.since()));
-    }
-    if (request.until().isBefore(Instant.MAX)) {
-      path.with("until", seconds(request.until()));
+      logs = logs.withSaved(List.of(about.kind() == Ref.Kind.STACK ? about.id() : names));
     }
     if (request.tail() >= 0) {
-      path.with("tail", String.valueOf(request.tail()));
+      logs = logs.tail(request.tail());
     }
-    return request.isFollowing() ? path.with("follow", "1") : path;
+    return request.isFollowing() ? logs.following(List.of(names)) : logs;
   }
 
   private static String seconds(Instant time) {
     return "%d.%09d".formatted(time.getEpochSecond(), time.getNano());
   }
 
-  private static ApiPath asLines(ApiPath logs) {
-    return logs.with("format", "json").with("stdout", "1").with("stderr", "1");
-  }
-
   /// The last line that a task has logged; empty: there is none, or its node does not answer. Waits
   /// for the response.
   String lastWords(String taskId) {
-    var lines = written(ApiPath.of("tasks", taskId, "logs").with("tail", "1"));
+    var lines = written(LogsRequest.ofTask(taskId).tail(1));
     return lines.isEmpty() ? "" : lines.getLast();
   }
 
   /// The same for the commonest error among a service's recent lines.
   String errorLine(String serviceId) {
     var since = seconds(Instant.now().minus(ERRORS_WITHIN));
-    var path = ApiPath.of("services", serviceId, "logs");
-    return ErrorLines.commonest(written(path.with("tail", "" + ERROR_TAIL).with("since", since)));
+    var recent = LogsRequest.ofService(serviceId).tail(ERROR_TAIL).since(Optional.of(since));
+    return ErrorLines.commonest(written(recent));
   }
 
-  private List<String> written(ApiPath path) {
+  private List<String> written(LogsRequest logs) {
     try {
-      return client
-          .withTimeout(REQUEST_TIMEOUT)
-          .get(asLines(path).toString())
-          .body()
-          .lines()
-          // The daemon keeps a slow response alive with empty lines.
-          .filter(line -> !line.isBlank())
+      return logs.lines().from(client.withTimeout(REQUEST_TIMEOUT)).stream()
           .map(LogFeed::decoded)
           .filter(LogLine::isWritten)
           .map(line -> LogText.shown(line.text()))

@@ -16,17 +16,16 @@ import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.ChangeHistory;
 import skep.client.Incident;
 import skep.client.PastMinute;
 import skep.client.RevisionInfo;
 import skep.client.StatsHistory;
 import skep.client.UnreachableException;
+import skep.common.StacksApi;
+import skep.common.SystemApi;
 import skep.common.VersionCheck;
 import skep.model.Deployment;
 import skep.model.HistoryEntry;
-import skep.model.ModelJson;
 import skep.tui.lists.PlotRange;
 import skep.tui.lists.RecordedData;
 import skep.tui.lists.RecordedData.RecordQuery;
@@ -122,7 +121,7 @@ final class RecordPoller implements AutoCloseable {
     Optional<PastMinute> minute = Optional.empty();
     List<Incident> listed = List.of();
     var gap = "";
-    
+
     try {
       var until = end.orElse(now);
       var from = until.minus(range.length());
@@ -130,15 +129,15 @@ final class RecordPoller implements AutoCloseable {
           histories.get(
               List.of(range, end, query.subject()),
               kept,
-              () -> StatsHistory.read(client, query.subject(), from, until, range.points())));
+              () -> SystemApi.stats(query.subject(), from, until, range.points()).from(client)));
       histories.peek(List.of(range, end, "")).ifPresent(found::add);
       var at = query.at().orElse(now.minus(DELIVERED));
-      minute = Optional.of(PastMinute.read(client, at));
+      minute = Optional.of(SystemApi.minute(at).from(client));
       listed =
           incidents.get(
               List.of(span, spanEnd),
               span.dividedBy(2880),
-              () -> Incident.read(client, since, spanEnd.orElse(now)));
+              () -> SystemApi.incidents(since, Optional.of(spanEnd.orElse(now))).from(client));
     } catch (ApiException e) {
       gap = "cannot be read now: " + VersionCheck.reason(e);
     } catch (UnreachableException | IllegalArgumentException e) {
@@ -150,7 +149,7 @@ final class RecordPoller implements AutoCloseable {
             INTERVAL,
             () ->
                 orNone(() ->
-                    ChangeHistory.read(client, "", Optional.of(since), CHANGES_MAX).entries()));
+                    SystemApi.changes("", Optional.of(since), CHANGES_MAX).from(client).entries()));
     var releases = new TreeMap<String, List<RevisionInfo>>();
     for (var stack : query.stacks().entrySet()) {
       revisions.peek(key(stack)).ifPresent(known -> releases.put(stack.getKey(), known));
@@ -163,8 +162,7 @@ final class RecordPoller implements AutoCloseable {
     boolean isRead = false;
     for (var stack : query.stacks().entrySet().stream().limit(STACKS_MAX).toList()) {
       if (wanted.equals(query) && !revisions.isFresh(key(stack))) {
-        var path = ApiPath.of("skep", "stacks", stack.getKey(), "revisions").toString();
-        var read = orNone(() -> ModelJson.readList(RevisionInfo.class, client.get(path).bytes()));
+        var read = orNone(() -> StacksApi.revisions(stack.getKey()).from(client));
         revisions.put(key(stack), keptFor(read), read);
         isRead = true;
       }

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.client.UserRequests;
+import skep.common.SystemApi;
+import skep.common.UsersApi;
 import skep.common.watch.SwarmWatch;
 import skep.tui.lists.DashUser;
 import skep.tui.lists.RecordedData.RecordQuery;
@@ -113,8 +114,11 @@ final class SwarmFeeds implements AutoCloseable {
     try {
       while (true) {
         try {
-          var user = UserRequests.self(connection.client());
-          var nodeId = user.name().isEmpty() ? connection.client().membership().nodeId() : "";
+          var user = UsersApi.caller().from(connection.client());
+          var nodeId =
+              user.name().isEmpty()
+                  ? SystemApi.membership().from(connection.client()).nodeId()
+                  : "";
           var found = Optional.of(new DashUser(user, nodeId));
           if (!found.equals(known)) {
             sink.accept(new DashEvent.Identified(found.get()));

@@ -176,7 +176,7 @@ public record DashModel(
         && swarm.objects().isEmpty()
         && swarm.connection() instanceof DaemonConnection.Lost lost
         && lost.kind() != LossKind.TOO_OLD
- && (lost.kind() == LossKind.REFUSED || !setup.expectsDaemon());
+        && (lost.kind() == LossKind.REFUSED || !setup.expectsDaemon());
   }
 
   public boolean isTooSmall() {

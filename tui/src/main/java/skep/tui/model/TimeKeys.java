@@ -114,7 +114,7 @@ public final class TimeKeys {
   static boolean hasEarlier(DashModel model) {
     var here = model.time().at().orElse(model.now().truncatedTo(ChronoUnit.MINUTES));
     var all = TimelineTable.moments(model.dashRows(), subject(model));
-    return  all.stream().anyMatch(it -> it.since().isBefore(here));
+    return all.stream().anyMatch(it -> it.since().isBefore(here));
   }
 
   /// Enter on a row of the time line, and in the past.

@@ -32,17 +32,9 @@ final class StartScreen {
       case DaemonConnection.Lost lost -> {
         boolean isRefused = lost.kind() == LossKind.REFUSED;
         var hint = model.setup().expectsSwarm() ? model.settings().hint() : "start `skep daemon`";
-        add(
-            lines,
-            area,
-            (isRefused ? "Refused by " : "Cannot reach ") + name,
-            Style.STRONG);
+        add(lines, area, (isRefused ? "Refused by " : "Cannot reach ") + name, Style.STRONG);
         add(lines, area, lost.why(), Style.BAD);
-        add(
-            lines,
-            area,
-            "Next: " + (isRefused ? "`skep doctor` there" : hint),
-            Style.ACCENT);
+        add(lines, area, "Next: " + (isRefused ? "`skep doctor` there" : hint), Style.ACCENT);
         lines.add(Line.of("This screen keeps trying.", Style.DIM));
       }
       case DaemonConnection.Live live when !live.withheld().isEmpty() -> {

@@ -34,7 +34,7 @@ final class LogFeedTest {
   private static String path(Ref about, String name, List<String> ids) {
     var subject = new LogSubject(about, name, ids, LogSubject.Use.VIEW, Optional.empty());
     var request = new LogScanner.Request(Instant.ofEpochSecond(7, 5), Instant.MAX, -1, true, false);
-    return URLDecoder.decode(LogFeed.path(subject, request).toString(), UTF_8);
+    return URLDecoder.decode(LogFeed.logs(subject, request).toString(), UTF_8);
   }
 
   @Test

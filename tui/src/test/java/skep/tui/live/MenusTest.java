@@ -98,7 +98,9 @@ final class MenusTest {
     var start =
         DashModel.start(SIZE, KeyMap.DEFAULT, dash.model.settings(), SampleSwarm.NOW)
             .withSetup(new LocalSetup(false, false, List.of(), "skep"));
-    var lost = new DaemonConnection.Lost("no daemon", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
+    var lost =
+        new DaemonConnection.Lost(
+            "no daemon", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var empty = new Typist(SampleSwarm.withNews(start, new SwarmNews.Disconnected(lost)));
 
     assertThat(new Typist(start).screen()).as("while it connects").doesNotContain("make a swarm");
@@ -329,7 +331,9 @@ final class MenusTest {
     var why =
         "cannot connect to the skep daemon at prod: no manager can be reached\n      ssh://m1: ";
     var refusal = "another swarm answers there now; `use prod` switches to it";
-    var lost = new DaemonConnection.Lost(why + refusal, LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
+    var lost =
+        new DaemonConnection.Lost(
+            why + refusal, LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var small = new Typist(SampleSwarm.dashboard(new Size(80, 24)));
 
     small.happen(model -> SampleSwarm.withNews(model, new SwarmNews.Disconnected(lost)));
@@ -339,7 +343,9 @@ final class MenusTest {
 
   @Test
   void a_small_header_names_the_hosts_that_are_tried() {
-    var lost = new DaemonConnection.Lost("gone", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
+    var lost =
+        new DaemonConnection.Lost(
+            "gone", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var login = new LoginProgress(List.of("192.0.2.11", "192.0.2.12"), Optional.empty());
     var small = new Typist(SampleSwarm.dashboard(new Size(80, 24)).withLogin(login));
 

@@ -21,7 +21,6 @@ import skep.tui.cells.ClickTarget;
 import skep.tui.cells.FrameText;
 import skep.tui.keys.Key;
 import skep.tui.lists.PlotRange;
-import skep.tui.lists.RecordedData;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TimelineTable;
 import skep.tui.screens.DashView;

@@ -116,7 +116,6 @@ final class TimelineTest {
             incidents,
             changes,
             new TreeMap<>(),
-            
             "");
     return SampleSwarm.after(model, new DashEvent.RecordRead(data)).dashRows();
   }

@@ -33,7 +33,8 @@ final class KeyHintsTest {
   private static final Size SIZE = new Size(160, 45);
   private static final SwarmNews LOST =
       new SwarmNews.Disconnected(
-          new DaemonConnection.Lost("no daemon", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW));
+          new DaemonConnection.Lost(
+              "no daemon", LossKind.UNREACHABLE, 1, SampleSwarm.NOW, SampleSwarm.NOW));
 
   static Stream<DashModel> states() {
     var shop = SampleShop.after(SIZE, "1");

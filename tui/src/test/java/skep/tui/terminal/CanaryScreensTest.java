@@ -58,7 +58,6 @@ final class CanaryScreensTest {
             List.of(),
             List.of(),
             new TreeMap<>(Map.of("shop", revisions)),
-            
             "");
     assertThat(
             ListScreensTest.screen(

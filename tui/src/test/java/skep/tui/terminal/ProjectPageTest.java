@@ -129,7 +129,6 @@ final class ProjectPageTest {
                 List.of(),
                 List.of(),
                 data.revisions(),
-                
                 "")));
   }
 

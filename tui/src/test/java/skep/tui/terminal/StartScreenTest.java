@@ -84,7 +84,11 @@ final class StartScreenTest {
   private static DashModel lost(DashModel model, boolean isAnswered) {
     var lost =
         new DaemonConnection.Lost(
-            "connection refused", isAnswered ? LossKind.REFUSED : LossKind.UNREACHABLE, 1, model.now(), model.now().plusSeconds(2));
+            "connection refused",
+            isAnswered ? LossKind.REFUSED : LossKind.UNREACHABLE,
+            1,
+            model.now(),
+            model.now().plusSeconds(2));
     return SampleSwarm.withNews(model, new SwarmNews.Disconnected(lost));
   }
 

@@ -34,8 +34,8 @@ public final class StackStateEndpoint {
         "GET",
         StackEndpoints.PATH + "{id}",
         WorkerAccess.FULL,
-        new Answerer.Read(
-            (reads, call) -> ApiResponse.json(200, Deployments.stackState(reads.state(), call.id()))));
+        new Answerer.Read((reads, call) ->
+            ApiResponse.json(200, Deployments.stackState(reads.state(), call.id()))));
   }
 
   /// Responds to any request. To a stack's state it adds the [StackRead]s that the request names.
