@@ -27,18 +27,7 @@ record PathProtection(StackHealth project, ProjectData data) {
       case INSIDE ->
           Optional.of(entry(item, NOTE, "", "in the backups of " + item.holder().orElseThrow()));
       case EXCLUDED -> Optional.of(entry(item, NOTE, "", place(item), EXCLUDED));
-      case SCHEDULED, UNSCHEDULED ->
-          item.isFileToBackUp()
-              ? Optional.of(
-                  entry(
-                      item,
-                      GAP,
-                      "skep bootstrap apply",
-                      "no backup",
-                      place(item),
-                      ProjectData.FILES_NEED_UPGRADE))
-              : Optional.empty();
-      case SCRATCH, READ_ONLY, SYSTEM -> Optional.empty();
+      case SCHEDULED, UNSCHEDULED, SCRATCH, READ_ONLY, SYSTEM -> Optional.empty();
     };
   }
 

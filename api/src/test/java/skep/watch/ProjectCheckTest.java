@@ -146,7 +146,6 @@ final class ProjectCheckTest {
           'Standby' => 'X' & 'Destination':'[^']*' => 'Node':'docker-node01','Destination':'/b' & ,\\s+\\{'ID':'n[23]'.*} => | GAP | s3: or sftp: | volume backup shop_db --schedule CRON --repo URL --password-secret SECRET
           'Destination':'[^']*' => 'Node':'docker-node01','Destination':'/b' | NOTE | in a directory of docker-node01 | -
           'volume','Source':'shop_db' => 'bind','Source':'/srv/db' | GAP | /srv/db: no backup; on docker-node01; skep cannot back up a plain bind mount | up
-          'volume','Source':'shop_db' => 'bind','Source':'/srv/app.db' & 'Labels':\\{ => $0'skep.compose.in-place':'/srv', | GAP | ./app.db: no backup; on docker-node01; a backup of a single file needs a newer skep | bootstrap apply
           'volume','Source':'shop_db' => 'bind','Source':'/var/log' | OK  | shop_uploads                    | -
           'volume','Source':'shop_db' => 'bind','Source':'/srv/db.sock' | OK | shop_uploads                 | -
           'volume','Source':'shop_db' => 'bind','ReadOnly':true,'Source':'/srv/db' | OK | shop_uploads      | -

@@ -122,7 +122,11 @@ public final class VersionCheck implements CallGuard {
   /// A refused daemon is asked again each time, so that an open prompt notices its upgrade.
   private synchronized String requestVersion(ApiClient client) {
     if (requested.filter(known -> !isOlder(known, SkepVersion.OLDEST)).isEmpty()) {
-      requested = Optional.of(SystemApi.version().from(client.withGuard(NONE)).version());
+      try {
+        requested = Optional.of(SystemApi.version().from(client.withGuard(NONE)).version());
+      } catch (IllegalArgumentException _) {
+        requested = Optional.of(""); // No release sends such a response.
+      }
     }
     return requested.get();
   }

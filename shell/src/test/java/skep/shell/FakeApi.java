@@ -19,6 +19,7 @@ import skep.client.UserRequests;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.model.ModelJson;
+import skep.model.ProjectVariables;
 
 /// Answers from a script; the last response of a route repeats. Writes down what it was asked.
 public final class FakeApi implements Api {
@@ -193,6 +194,9 @@ public final class FakeApi implements Api {
     var script = responses.get(route);
     if (script == null && OF_EMPTY_SWARM.containsKey(route)) {
       return OF_EMPTY_SWARM.get(route);
+    }
+    if (script == null && route.matches("GET /skep/stacks/[^/]+/variables")) {
+      return ModelJson.write(ProjectVariables.none(route.split("/", -1)[3]));
     }
     if (script == null) {
       throw new ApiException(404, "no answer scripted for " + route, "", "");

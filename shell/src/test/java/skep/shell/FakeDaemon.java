@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import skep.client.LogLine;
 import skep.client.SwarmEvent;
 import skep.model.ModelJson;
+import skep.model.SkepVersion;
 
 /// A daemon's API on a unix socket as far as the dashboard asks for it, so that a swarm of any size
 /// can be shown without one. Every request has a thread of its own.
@@ -40,6 +41,7 @@ public final class FakeDaemon implements AutoCloseable {
   private volatile Duration delay = Duration.ZERO;
   private volatile boolean hasQuorum = true;
   private volatile String epoch = "1";
+  private volatile SkepVersion version = SkepVersion.CURRENT;
 
   public FakeDaemon(Path socket) throws IOException {
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -50,6 +52,10 @@ public final class FakeDaemon implements AutoCloseable {
   /// Answers each request only after this time.
   public void delay(Duration delay) {
     this.delay = delay;
+  }
+
+  void setVersion(SkepVersion other) {
+    version = other;
   }
 
   public void setQuorum(boolean isHeld) {
@@ -168,8 +174,9 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   private String head(String length) {
-    return "HTTP/1.1 200 OK\r\nSkep-Revision: %d\r\nSkep-Epoch: %s\r\nSkep-Linearizable: true\r\n%s\r\n\r\n"
-        .formatted(revision.get(), epoch, "Skep-Has-Quorum: " + hasQuorum + "\r\n" + length);
+    return "HTTP/1.1 200 OK\r\nSkep-Version: %s\r\nSkep-Revision: %d\r\nSkep-Epoch: %s\r\nSkep-Linearizable: true\r\n%s\r\n\r\n"
+        .formatted(
+            version, revision.get(), epoch, "Skep-Has-Quorum: " + hasQuorum + "\r\n" + length);
   }
 
   private static void chunk(OutputStream out, byte[] bytes) throws IOException {

@@ -52,7 +52,8 @@ final class OldDaemonTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"node ls", "network rm app", "swarm leave --force", "events"})
+  @ValueSource(
+      strings = {"node ls", "network rm app", "swarm update --task-history-limit 3", "events"})
   void a_daemon_before_the_oldest_release_is_refused_before_any_write(String line) {
     assertThat(run(line).exits(1).err())
         .contains(
@@ -62,12 +63,18 @@ final class OldDaemonTest {
   }
 
   @Test
+  void a_write_that_comes_first_is_not_sent() {
+    assertThatThrownBy(() -> ServicesApi.remove("web").to(client)).hasMessageContaining("0.9.0");
+    assertThat(requests).containsExactly("GET /version");
+  }
+
+  @Test
   void the_link_of_the_program_has_the_check(@TempDir Path directory) throws IOException {
     var socket = directory.resolve("s");
     var notes = new ConnectionConsole(Run.context(Map.of()).console());
     var link = DaemonLink.of(DaemonEndpoint.local(socket), notes, () -> "");
     try (var daemon = new FakeDaemon(socket)) {
-      daemon.answer("/version", "{\"Version\":\"0.9.0\"}");
+      daemon.setVersion(new SkepVersion(0, 9, 0));
 
       for (var each : List.of(link, link.pinned())) {
         assertThatThrownBy(() -> NodesApi.list().from(each.client()))
@@ -110,7 +117,7 @@ final class OldDaemonTest {
     version = "0.10.0+49a7f853";
 
     run("node ls").exits(0);
-    run("swarm leave --force").exits(0);
+    var _ = ManagersApi.leave(true).to(client);
 
     assertThat(requests).containsOnlyOnce("GET /version").contains("POST /swarm/leave");
   }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.base.Hashes;
@@ -50,12 +49,6 @@ public final class Deployments {
   private static final int HASH_CHARS = 16;
 
   private Deployments() {}
-
-  /// Returns what a client plans a deployment of the stack on.
-  public static StackState stackState(ClusterState state, String stack) {
-    return new StackState(
-        basis(state, stack), revision(state, stack), of(state, stack), new TreeMap<>());
-  }
 
   /// Oldest first.
   public static List<Deployment> of(ClusterState state, String stack) {

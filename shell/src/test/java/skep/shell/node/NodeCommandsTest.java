@@ -17,13 +17,13 @@ class NodeCommandsTest {
   private static final String NODES =
       """
       [{"ID":"tzkm0ymzjdmc1r8d54snievf1","Spec":{"Role":"worker","Availability":"drain"},
-        "Description":{"Hostname":"node10","Engine":{"EngineVersion":"19.03.11"}},
+        "Description":{"Hostname":"node10","SkepDataPath":{},"Engine":{"EngineVersion":"19.03.11"}},
         "Status":{"State":"down"}},
        {"ID":"ynz304mbltxx10v3i15ldkmj1","Version":{"Index":9},
         "CreatedAt":"2020-06-20T05:57:17.57684293Z",
         "Spec":{"Role":"manager","Availability":"active","Labels":{"disk":"ssd"}},
         "Description":{"Hostname":"node2","Platform":{"Architecture":"x86_64","OS":"linux"},
-          "Resources":{"NanoCPUs":4000000000,"MemoryBytes":3958075392},
+          "Resources":{"NanoCPUs":4000000000,"MemoryBytes":3958075392},"SkepDataPath":{},
           "Engine":{"EngineVersion":"19.03.11",
             "Plugins":[{"Type":"Log","Name":"json-file"},{"Type":"Log","Name":"local"}]}},
         "Status":{"State":"ready","Addr":"192.168.0.41"},

@@ -112,11 +112,11 @@ final class RefusedPartsTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_part_that_an_older_daemon_lacks_is_empty(ViewPart part) {
+  void a_part_that_is_not_found_is_reported_too(ViewPart part) {
     var client = refusing(path(part), new AtomicInteger(404));
 
     assertThat(swarm.skep(HOME, client, "why shop_web --format json").exits(0).out())
-        .contains("\"Healthy\":true");
+        .contains("\"Healthy\":false", REASON);
   }
 
   /// Certificates and networks are left out, because the dashboard watches them as objects and

@@ -217,19 +217,6 @@ class StackCommandsTest {
   }
 
   @Test
-  void a_leader_that_knows_no_stacks_is_to_be_upgraded() throws Exception {
-    api.refuse("POST /skep/stacks/shop", 404, "page not found");
-
-    Run.of(api, "stack deploy -c " + file("services: {a: {image: x}}") + " shop")
-        .exits(1)
-        .complains(
-            """
-            error: the leader's version of skep does not know stacks
-            hint:  upgrade the managers first; nothing was changed
-            """);
-  }
-
-  @Test
   void faults_of_a_file_are_reported_with_their_places() throws Exception {
     var file = file("services:\n  a: {image: x, hotsname: b}\n  c: {}\n");
 

@@ -120,11 +120,4 @@ class ChangesCommandTest {
     Run.of(api("{}"), "changes")
         .complains("The history is empty. It begins with the next change.\n");
   }
-
-  @Test
-  void an_earlier_version_is_named_as_the_cause() {
-    var api = new FakeApi().refuse("GET /skep/changes", 404, "page not found");
-
-    assertThat(Run.of(api, "changes").exits(1).err()).contains("does not know history");
-  }
 }

@@ -207,7 +207,7 @@ class DoctorCommandTest {
                  {"TaskID":"t1","Service":"proxy","Node":"m1"}]\
                 """)
             .on("GET /skep/networks", "[]")
-            .refuse("GET /skep/probes", 503, "the leader is busy")
+            .refuse("GET /skep/probes", 503, "no manager answers")
             .refuse("GET /skep/ingress", 503, "an election is under way");
 
     Run.of(api, "doctor")
@@ -228,7 +228,7 @@ class DoctorCommandTest {
             networks       FAIL      app on m1: ip link add: exit 2
             networks       note      m1: names lead to tasks, not to virtual addresses: nft is missing
             sockets        note      proxy has the Docker Engine's socket on m1, n2: it controls the host and sees no swarm
-            probes         unknown   the leader is busy
+            probes         unknown   no manager answers
 
             3 problems, 4 notes, 5 not checked
              X nodes: n4 is down: heartbeat failure

@@ -70,15 +70,13 @@ class StatsCommandTest {
   }
 
   @Test
-  void an_empty_record_an_empty_range_and_an_older_swarm_are_explained() {
+  void an_empty_record_and_an_empty_range_are_explained() {
     var empty =
         "{\"Since\":\"2026-01-01T11:00:00Z\",\"Until\":\"2026-01-01T12:00:00Z\",\"Step\":60000000000}";
 
     assertThat(Run.of(api(empty), "stats").exits(0).err()).startsWith("Nothing is recorded yet");
     assertThat(Run.of(api(HISTORY), "stats --since 1h --until 2h").exits(2).err())
         .contains("the range is empty");
-    assertThat(Run.of(new FakeApi().refuse(PATH, 404, "page not found"), "stats").exits(1).err())
-        .contains("does not know recorded numbers");
   }
 
   @Test

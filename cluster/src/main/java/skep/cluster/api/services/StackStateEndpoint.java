@@ -16,6 +16,7 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
 import skep.core.deployments.Deployments;
+import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.text.JsonText;
@@ -34,8 +35,15 @@ public final class StackStateEndpoint {
         "GET",
         StackEndpoints.PATH + "{id}",
         WorkerAccess.FULL,
-        new Answerer.Read((reads, call) ->
-            ApiResponse.json(200, Deployments.stackState(reads.state(), call.id()))));
+        new Answerer.Read((reads, call) -> ApiResponse.json(200, of(reads.state(), call.id()))));
+  }
+
+  private static StackState of(ClusterState state, String stack) {
+    return new StackState(
+        Deployments.basis(state, stack),
+        Deployments.revision(state, stack),
+        Deployments.of(state, stack),
+        new TreeMap<>());
   }
 
   /// Responds to any request. To a stack's state it adds the [StackRead]s that the request names.
