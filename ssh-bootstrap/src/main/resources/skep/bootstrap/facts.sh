@@ -145,5 +145,4 @@ done
 [ -S /run/skep/skep.sock ] && say skep.socket yes
 [ -e /var/lib/skep/certificates ] && [ ! -e /var/lib/skep/unfinished ] && say skep.member yes
 [ -e /var/lib/skep/bootstrap.jsonl ] && say skep.journal yes
-[ -r /run/skep-bootstrap.lock/owner ] && say skep.lock "$(cat /run/skep-bootstrap.lock/owner)"
 say end yes

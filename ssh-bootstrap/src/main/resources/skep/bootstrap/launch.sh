@@ -153,6 +153,10 @@ case ${1-} in
 daemon)
   # One arena leaves the node's memory to its containers.
   export MALLOC_ARENA_MAX=1
+  # skep 0.10.0 and earlier would downgrade this host, unless they find their lock taken.
+  if [ "$jar" = /opt/skep/current/skep.jar ] && [ ! -L /run/skep-bootstrap.lock ] && [ -d /opt/skep/current/lock ]; then
+    { rm -rf /run/skep-bootstrap.lock && ln -s /opt/skep/current/lock /run/skep-bootstrap.lock; } 2>/dev/null || :
+  fi
   # The real path keeps naming this version after an upgrade has moved the link.
   if [ -f "$jar" ]; then jar=$(readlink -f "$jar"); fi
   heap_limit

@@ -237,8 +237,8 @@ public record BootstrapPlan(List<Stage> stages) {
             "bring skep " + release.version() + (isHostJava ? ", to run on " + home : ""),
             absence(directory),
             isHostJava
-                ? UploadScripts.jarOnHostJava(VERSIONS + directory, home)
-                : UploadScripts.jar(VERSIONS + directory, runtime.id()));
+                ? UploadScripts.jarOnHostJava(VERSIONS + directory, release.version(), home)
+                : UploadScripts.jar(VERSIONS + directory, release.version(), runtime.id()));
       }
       file("launcher.install", "install the skep command", "launcher", HostScripts.launcher());
       if (!facts.skep().file("context").equals("yes")) {

@@ -325,7 +325,9 @@ final class HostScripts {
                   .formatted(LAUNCHER);
       case FirewallPlan.ALLOW -> FirewallPlan.undo();
       case "docker.context" -> REMOVE_CONTEXT;
-      case "version.activate" -> "rm -f /opt/skep/current";
+      case "version.activate" ->
+          "[ ! -L /run/skep-bootstrap.lock ] || rm /run/skep-bootstrap.lock\n"
+              + "rm -f /opt/skep/current";
       case "version.bring" -> "rm -rf /opt/skep/versions /opt/skep/incoming";
       case "runtime.bring" -> "rm -rf /opt/skep/runtimes";
       default -> "";

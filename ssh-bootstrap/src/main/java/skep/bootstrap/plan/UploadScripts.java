@@ -2,6 +2,7 @@ package skep.bootstrap.plan;
 
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.Script;
+import skep.model.SkepVersion;
 
 /// Scripts that install an uploaded jar or runtime. Each fills the directory `$new`, which gets its
 /// final name only when it is complete and on disk. A damaged directory of that name is replaced.
@@ -23,6 +24,9 @@ final class UploadScripts {
 
   private static final String CHECKS = FactsScript.resource("intact.sh");
 
+  /// The last release whose bootstrap installs itself over a newer one.
+  private static final SkepVersion LAST_UNGUARDED = new SkepVersion(0, 10, 0);
+
   private UploadScripts() {}
 
   static Work.Bring runtime(String id) {
@@ -33,12 +37,34 @@ final class UploadScripts {
         CHECKS + install(directory, UNPACK + startCheck("\"$new\""), "checksums \"$new\""));
   }
 
-  static Work.Bring jar(String directory, String runtimeId) {
-    return version(directory, copyJar("../../runtimes/" + runtimeId));
+  static Work.Bring jar(String directory, String version, String runtimeId) {
+    return version(directory, copyJar("../../runtimes/" + runtimeId) + marks(version));
   }
 
-  static Work.Bring jarOnHostJava(String directory, String javaHome) {
-    return version(directory, startCheck(Script.quoted(javaHome)) + copyJar(javaHome));
+  static Work.Bring jarOnHostJava(String directory, String version, String javaHome) {
+    return version(
+        directory, startCheck(Script.quoted(javaHome)) + copyJar(javaHome) + marks(version));
+  }
+
+  /// Writes what keeps an older skep from replacing this one. Preflight reads the file `release`,
+  /// which outlasts damage to the jar or its runtime. skep 0.10.0 and earlier compare no versions,
+  /// but stop at a lock whose time has not expired, and print its owner. The launcher links that
+  /// lock into `/run`.
+  private static String marks(String version) {
+    var release = "printf '%%s\\n' %s >\"$new/release\"\n".formatted(Script.quoted(version));
+    if (SkepVersion.parse(version).filter(LAST_UNGUARDED::isOlderThan).isEmpty()) {
+      return release;
+    }
+    var owner =
+        "skep %s keeps this lock, so that an older skep cannot downgrade the host. Do not wait: upgrade skep on your machine"
+            .formatted(version);
+    return release
+        + """
+        mkdir "$new/lock"
+        printf '%%s\\n' %s >"$new/lock/owner"
+        touch -t 210001010000 "$new/lock/owner"
+        """
+            .formatted(Script.quoted(owner));
   }
 
   private static String copyJar(String javaHome) {

@@ -141,7 +141,10 @@ public final class Bootstrapper {
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
     private static final int STALE_SECONDS = 30;
     private static final int HELD = 3;
-    private static final String PLACE = "/run/skep-bootstrap.lock";
+
+    /// The first is the only lock of skep 0.10.0 and earlier. On an upgraded host, the launcher has
+    /// replaced it with a link to a lock that never expires, and this version leaves that alone.
+    private static final String PLACES = "/run/skep-bootstrap.lock /run/skep-bootstrap.run";
 
     private final List<RemoteHost> hosts;
     private final Thread heart;
@@ -182,7 +185,9 @@ public final class Bootstrapper {
       }
       if (!outcome.isOk()) {
         throw new HostException(
-            Reason.FAILED, "cannot lock it: " + outcome.complaint(), "see " + PLACE + " there");
+            Reason.FAILED,
+            "cannot lock it: " + outcome.complaint(),
+            "see /run/skep-bootstrap.* there");
       }
     }
 
@@ -191,7 +196,6 @@ public final class Bootstrapper {
         throws HostException {
       var script =
           """
-          d=%s
           if ! mkdir "$d" 2>/dev/null; then
             seen=$(stat -c %%Y "$d/owner" 2>/dev/null || stat -c %%Y "$d")
             if [ $(($(date +%%s) - seen)) -le %d ] && [ "$(sed -n 2p "$d/owner")" != %s ]; then cat "$d/owner"; exit %d; fi
@@ -200,13 +204,18 @@ public final class Bootstrapper {
           printf '%%s\\n' %s %s >"$d/owner"
           """
               .formatted(
-                  PLACE,
                   STALE_SECONDS,
                   Script.quoted(dead.isEmpty() ? "nobody" : dead),
                   HELD,
                   Script.quoted(owner),
                   Script.quoted(self));
-      return host.run(Script.asRoot(script));
+      return host.run(forEachPlace(script));
+    }
+
+    /// @param commands find the lock's directory in `$d`
+    private static Script forEachPlace(String commands) {
+      return Script.asRoot(
+          "for d in %s; do\n[ ! -L \"$d\" ] || continue\n%s\ndone".formatted(PLACES, commands));
     }
 
     private void beat() {
@@ -224,7 +233,7 @@ public final class Bootstrapper {
 
     private static void touch(RemoteHost host) {
       try {
-        host.run(Script.asRoot("touch " + PLACE + "/owner"));
+        host.run(forEachPlace("touch \"$d/owner\""));
       } catch (HostException _) {
         // The next operation on the host reports the error.
       }
@@ -232,7 +241,7 @@ public final class Bootstrapper {
 
     private static void release(RemoteHost host) {
       try {
-        host.run(Script.asRoot("rm -rf " + PLACE));
+        host.run(forEachPlace("rm -rf \"$d\""));
       } catch (HostException _) {
         // Another run takes the lock over when it expires.
       }

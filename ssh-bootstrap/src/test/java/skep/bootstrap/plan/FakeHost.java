@@ -208,7 +208,7 @@ final class FakeHost implements RemoteHost {
         return new Outcome(3, "somebody", "");
       }
       lockedBy = fate.run();
-    } else if (text.startsWith("rm ")) {
+    } else if (text.contains("rm -rf")) {
       lockedBy = "";
     }
     return new Outcome(0, "", "");

@@ -27,11 +27,11 @@ import skep.bootstrap.plan.BootstrapPlan.Release;
 class PowerCutTest {
   private static final Release.JavaRuntime JAVA =
       new Release.JavaRuntime("java-25-1", "amd64", "glibc", 1);
-  private static final Release RELEASE = Facts.release("1", HostScripts.hash("jar"), 3, JAVA);
+  private static final Release RELEASE = Facts.release("0.11.0", HostScripts.hash("jar"), 3, JAVA);
   private static final String VERSION = RELEASE.directory(JAVA);
   private static final Work.Bring RUNTIME = UploadScripts.runtime(JAVA.id());
   private static final Work.Bring JAR =
-      UploadScripts.jar("/opt/skep/versions/" + VERSION, JAVA.id());
+      UploadScripts.jar("/opt/skep/versions/" + VERSION, RELEASE.version(), JAVA.id());
 
   @TempDir Path root;
 
@@ -119,6 +119,21 @@ class PowerCutTest {
             "./versions/V/.complete ./versions/V/skep.jar",
             "./current.new ./versions/V/.complete ./versions/V/skep.jar",
             "./current ./versions/V/.complete ./versions/V/skep.jar");
+  }
+
+  /// The condition is that of `HostLock` in skep 0.10.0.
+  @Test
+  void a_daemons_start_takes_the_lock_of_older_versions_for_good() throws Exception {
+    install();
+    Files.createDirectories(root.resolve("run/skep-bootstrap.lock"));
+    var isHeld =
+        "[ $(($(date +%s) - $(stat -c %Y /run/skep-bootstrap.lock/owner))) -le -86400 ] && cat /run/skep-bootstrap.lock/owner";
+
+    succeed("unset SKEP_JAR; SKEP_AOT=0; set -- daemon\n" + HostScripts.launcher());
+
+    assertThat(run(isHeld).out()).startsWith("skep 0.11.0 keeps this lock").hasLineCount(1);
+    succeed(HostScripts.undo("version.activate"));
+    assertThat(root.resolve("run")).isEmptyDirectory();
   }
 
   @Test
