@@ -128,7 +128,7 @@ final class ApplyCommand {
     plan = withRuntimes(plan);
     bootstrap.recordBegin();
     if (!former.isEmpty() || !replaced.isEmpty()) {
-      // The old node's role is about to be lost, and an older swarm cannot store it.
+      // The old node's role is about to be lost, and the swarm may have failed to store it.
       saved.save(bootstrap.inventory());
     }
     former.remove(context);

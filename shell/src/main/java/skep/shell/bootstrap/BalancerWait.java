@@ -31,10 +31,6 @@ record BalancerWait(Duration length, String reason) {
     if (nodes == 1) {
       return new BalancerWait(Duration.ZERO, "no other node could take its clients");
     }
-    if (node.description().bootId().isEmpty()) {
-      return new BalancerWait(
-          Duration.ofSeconds(SECONDS_MIN), "an earlier version of skep reports no health checks");
-    }
     return node.description()
         .healthCheckSeconds()
         .map(interval ->

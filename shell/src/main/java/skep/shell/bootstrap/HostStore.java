@@ -97,10 +97,8 @@ record HostStore(Api api) {
     });
   }
 
-  /// Whether the daemon lacks the route, or another manager lacks the feature.
+  /// Whether the daemon lacks the route, as a single host before its upgrade may.
   static boolean isTooOld(ApiException e) {
-    return e.status() == 404
-        || e.status() == 501
-        || e.kind().filter("PRECONDITION"::equals).isPresent();
+    return e.status() == 404 || e.status() == 501;
   }
 }

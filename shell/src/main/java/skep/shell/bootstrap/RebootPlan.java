@@ -10,7 +10,6 @@ import skep.bootstrap.host.RebootNeed;
 import skep.bootstrap.plan.Deletions;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
@@ -171,12 +170,6 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
             "the manager %s is away, so a reboot could cost the quorum".formatted(node.name()),
             NodeHealth.linkAdvice(node)
                 .orElse("bring it back or replace it first; see skep swarm status"));
-      }
-      // An earlier leader would start tasks elsewhere without their bind mounts.
-      if (node.isManagerOrToBe() && node.description().level() < Feature.REBOOTS.level()) {
-        throw refusal(
-            "the manager %s has an earlier version of skep".formatted(node.name()),
-            "upgrade first: skep bootstrap apply");
       }
     }
   }

@@ -42,7 +42,7 @@ import skep.shell.waits.ClusterWaits;
 import skep.text.JsonText;
 
 /// Carries out a [RebootPlan], one host at a time. The leader decides which tasks leave a host, and
-/// ends a [RebootTurn] without this command, unless the node or a manager has an earlier version.
+/// ends a [RebootTurn] without this command.
 final class RebootRunner {
   private static final Duration POLL = Duration.ofMillis(500);
 

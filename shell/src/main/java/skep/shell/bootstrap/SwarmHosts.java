@@ -273,7 +273,7 @@ final class SwarmHosts {
   void warn(RuntimeException failure) {
     context.warn(
         failure instanceof ApiException e && HostStore.isTooOld(e)
-            ? "note: only this machine knows the hosts until all managers are upgraded: skep bootstrap apply"
+            ? "note: only this machine knows the hosts until skep is upgraded there: skep bootstrap apply"
             : "warning: the hosts were not stored in the swarm: " + ApiException.reason(failure));
   }
 }

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.bootstrap.host.RebootNeed;
 import skep.client.ReportedProblem;
 import skep.common.UserError;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.RebootTurn;
@@ -51,8 +50,6 @@ class RebootPlanTest {
       m1:unnamed m2:cut m3:cut w1     | w1, m2, m3
       m1 m2 m3:away+unnamed           | the manager m3 is away
       m1 m2:learner+unnamed w1        | the manager m2 is away
-      m1 m2:old m3                    | the manager m2 has an earlier version
-      m1 m2 m3 w1:old                 | w1, m2, m3, m1
       m1 m2 m3 w1:down                | cannot reboot w1: its node is not ready
       m1 m2 m3 w1:down+unnamed        | m2, m3, m1
       m1 m2 m3 w1:silent              | cannot reboot w1: no route
@@ -105,23 +102,18 @@ class RebootPlanTest {
       delimiter = '|',
       textBlock =
           """
-          # nodes | boot id | checks | flag | the plan says
-          2 | b |    |    | does not wait for load balancers (nothing checks its health path)
-          2 | b | 5  |    | waits 60 s
-          2 | b | 15 |    | waits 80 s for load balancers, before and after (its health path is checked at least every 15 s)
-          2 | b | 30 |    | waits 155 s
-          2 |   |    |    | waits 60 s for load balancers, before and after (an earlier version
-          1 | b | 15 |    | does not wait for load balancers (no other node
-          1 | b |    | 90 | waits 90 s for load balancers, before and after (--balancer-wait)
-          2 | b | 15 | 0  | does not wait for load balancers (--balancer-wait)
+          # nodes | checks | flag | the plan says
+          2 |    |    | does not wait for load balancers (nothing checks its health path)
+          2 | 5  |    | waits 60 s
+          2 | 15 |    | waits 80 s for load balancers, before and after (its health path is checked at least every 15 s)
+          2 | 30 |    | waits 155 s
+          1 | 15 |    | does not wait for load balancers (no other node
+          1 |    | 90 | waits 90 s for load balancers, before and after (--balancer-wait)
+          2 | 15 | 0  | does not wait for load balancers (--balancer-wait)
           """)
-  void the_wait_for_load_balancers(
-      int nodes, String bootId, Integer checks, Integer flag, String text) {
+  void the_wait_for_load_balancers(int nodes, Integer checks, Integer flag, String text) {
     var node = node(List.of("w1"));
-    var description =
-        node.description()
-            .withBootId(Optional.ofNullable(bootId))
-            .withHealthCheckSeconds(Optional.ofNullable(checks));
+    var description = node.description().withHealthCheckSeconds(Optional.ofNullable(checks));
     var chosen = Optional.ofNullable(flag).map(Duration::ofSeconds);
 
     assertThat(BalancerWait.of(node.withDescription(description), nodes, chosen).text())
@@ -171,9 +163,6 @@ class RebootPlanTest {
                 : node.spec();
     var copies = traits.contains("copied") ? List.of("192.0.2.9") : List.<String>of();
     return node.withStatus(node.status().withCopies(copies))
-        .withDescription(
-            node.description()
-                .withLevel(Feature.REBOOTS.level() - (traits.contains("old") ? 1 : 0)))
         .withSpec(
             traits.contains("activated") ? spec.withAvailability(Node.Availability.ACTIVE) : spec);
   }

@@ -543,12 +543,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
             .mapToObj(number -> candidate(node(number), boots[number], need))
             .toList();
     var costs = new RebootCosts(RehearseCommand.copy(api), api.get(TasksApi.list()), singleNames);
-    // A node without a boot id would get the wait of an earlier version.
-    var wait =
-        node(1).description().bootId().isEmpty()
-            ? Optional.of(Duration.ZERO)
-            : Optional.<Duration>empty();
-    return RebootPlan.of(hosts, api.get(NodesApi.list()), false, costs::of, wait);
+    return RebootPlan.of(hosts, api.get(NodesApi.list()), false, costs::of, Optional.empty());
   }
 
   private static RebootHost candidate(Node node, int boot, RebootNeed need) {
