@@ -113,6 +113,19 @@ installed() {
 current=$(readlink /opt/skep/current 2>/dev/null)
 installed version "${current#versions/}"
 installed runtime "${current#*-}"
+# The version of the installed program, whether or not its daemon runs. Before 0.11.0, bootstrap wrote no `release`.
+version_of() { SKEP_AOT=0 timeout 25 "$@" --version 2>/dev/null | sed -n 's/^skep version //p'; }
+if [ -s /opt/skep/current/release ]; then say skep.program "$(cat /opt/skep/current/release)"
+elif [ -e /opt/skep/current/skep.jar ]; then
+  say skep.program "$(version_of /opt/skep/current/java/bin/java -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -XX:-UsePerfData -XX:+SuppressFatalErrorMessage -XX:-CreateCoredumpOnCrash -cp /opt/skep/current/skep.jar skep.Main)"
+else # installed by hand or from a package
+  program=
+  for f in /usr/local/bin/skep /usr/bin/skep; do
+    [ -z "$program" ] && grep -qs 'skep[.]Main' $f && program=$(version_of $f)
+  done
+  if [ -n "$program" ] || [ -e /usr/local/lib/skep.jar ]; then say skep.program "$program"; fi
+fi
 say skep.launcher "$(hash /usr/local/bin/skep)"
 say skep.supervisor "$(hash /opt/skep/supervise)"
 say skep.unit "$(hash /etc/systemd/system/skep.service)"

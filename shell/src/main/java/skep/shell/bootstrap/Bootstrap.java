@@ -153,8 +153,8 @@ final class Bootstrap implements AutoCloseable {
       CommandContext context, Arguments arguments, ProgramJar jar) {
     try {
       var cache = places(context).cache().resolve("runtimes");
-      var files =
-          new ReleaseFiles(context.version(), jar.path(), cache, context.console().environment());
+      var version = arguments.text("--jar").isEmpty() ? context.version() : jar.version();
+      var files = new ReleaseFiles(version, jar.path(), cache, context.console().environment());
       for (var file : arguments.texts("--runtime")) {
         files.addRuntime(Path.of(file));
       }

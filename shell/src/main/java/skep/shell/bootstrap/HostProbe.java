@@ -16,6 +16,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.Sudo;
+import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.HostEntry.Login;
@@ -26,7 +27,6 @@ import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Preflight.PortTry;
 import skep.bootstrap.run.AddressProber;
 import skep.bootstrap.run.HostProber;
-import skep.bootstrap.run.SwarmAdmin;
 import skep.bootstrap.ssh.SshConnector;
 import skep.bootstrap.ssh.SshHost;
 import skep.bootstrap.ssh.SshTarget;
@@ -39,7 +39,7 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
   private Inventory inventory;
   private final SshConnector connector;
   private final AskedSecrets secrets;
-  private final SwarmAdmin door;
+  private final SwarmOverSsh door;
   private final HostProber probing = new HostProber(InstantSource.system());
   private final Map<String, SshHost> hosts = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
   private final Map<List<Object>, SshAddress> resolved = new HashMap<>();
   private boolean isNewTrusted;
 
-  HostProbe(Inventory inventory, SshConnector connector, AskedSecrets secrets, SwarmAdmin door) {
+  HostProbe(Inventory inventory, SshConnector connector, AskedSecrets secrets, SwarmOverSsh door) {
     this.inventory = inventory;
     this.connector = connector;
     this.secrets = secrets;
@@ -239,9 +239,18 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
       if (isAsked && (isTrusted || facts.isComplete())) {
         facts = withMembership(facts, host);
       }
-      return sight.withFacts(Optional.of(facts));
+      boolean isManager = facts.skep().membership().filter(SwarmMembership::isManager).isPresent();
+      return sight.withFacts(Optional.of(facts)).withNodes(isManager ? nodes(host) : List.of());
     } catch (HostException e) {
       return sight.withTrouble(Optional.of(HostReport.Trouble.of(e)));
+    }
+  }
+
+  private List<HostReport.ListedNode> nodes(SshHost manager) {
+    try {
+      return door.versions(manager);
+    } catch (HostException _) {
+      return List.of(); // Another manager may list them, and each host tells its own version.
     }
   }
 

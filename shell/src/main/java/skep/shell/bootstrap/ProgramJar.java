@@ -9,6 +9,8 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.jar.JarFile;
 import skep.common.UserError;
 
 /// The jar that is installed on hosts. The single-file program is a launcher with the same jar
@@ -84,6 +86,22 @@ public final class ProgramJar implements AutoCloseable {
 
   public Path path() {
     return path;
+  }
+
+  /// The version in its manifest, such as `0.11.0`, or `unknown`.
+  public String version() {
+    return version(path);
+  }
+
+  /// The same for a plain jar, which may be damaged.
+  public static String version(Path jar) {
+    try (var file = new JarFile(jar.toFile(), false)) {
+      return Optional.ofNullable(file.getManifest())
+          .map(manifest -> manifest.getMainAttributes().getValue("Implementation-Version"))
+          .orElse("unknown");
+    } catch (IOException _) {
+      return "unknown";
+    }
   }
 
   /// Deletes the copy, if it is one.

@@ -18,6 +18,7 @@ import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.BootstrapPlan;
+import skep.bootstrap.plan.HostReport.ListedNode;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.RunContext.WaitLimits;
 import skep.bootstrap.run.SwarmAdmin;
@@ -43,6 +44,7 @@ import skep.model.Cluster.JoinTokens;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.SkepVersion;
 import skep.model.Task.TaskState;
 import skep.model.VolumeInfo;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
@@ -159,26 +161,21 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// copies.
   ///
   /// @throws HostException for a failure that a retry may resolve
-  /// @throws UserError if the swarm refuses, or does not know the request
-  void keepHomes(RemoteHost manager, OtherSide other, boolean isDry) throws HostException {
+  /// @throws UserError if the swarm refuses
+  void keepHomes(RemoteHost manager, KeptHomes.OtherSide other, boolean isDry)
+      throws HostException {
 
     answer(() -> {
       try {
         return write(manager, VolumesApi.keepHomes(other, isDry));
       } catch (ApiException e) {
-        throw switch (e.status()) {
-          case 400 ->
-              new UserError(
-                  Exit.CONFLICT,
-                  ApiException.reason(e) + "; no node was brought back",
-                  e.hint().orElse(""));
-          case 404 ->
-              new UserError(
-                  Exit.CONFLICT,
-                  "the side that you keep runs an older skep, and cannot be upgraded while the swarm is split; no node was brought back",
-                  "run this command with skep 0.9.0 (hosts with that version have it in /opt/skep/current/skep.jar, for `java -jar`); then `skep bootstrap apply` upgrades all hosts");
-          default -> e;
-        };
+        if (e.status() != 400) {
+          throw e;
+        }
+        throw new UserError(
+            Exit.CONFLICT,
+            ApiException.reason(e) + "; no node was brought back",
+            e.hint().orElse(""));
       }
     });
   }
@@ -356,6 +353,19 @@ final class SwarmOverSsh implements SwarmAdmin {
                 node.spec().role() == NodeRole.MANAGER || hasManagerAddress(node),
                 node.status().state(),
                 node.status().copies()))
+        .toList();
+  }
+
+  /// The nodes with their versions of skep.
+  List<ListedNode> versions(RemoteHost manager) throws HostException {
+    return ask(manager, NodesApi.list()).stream()
+        .map(node ->
+            new ListedNode(
+                node.id(),
+                node.hostname(),
+                node.spec().role() == NodeRole.MANAGER || hasManagerAddress(node),
+                isReady(node),
+                SkepVersion.of(node.description())))
         .toList();
   }
 

@@ -15,7 +15,6 @@ import java.net.SocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,22 +63,6 @@ class SwarmOverSshTest {
     }
 
     assertThat(polls).hasValue(3);
-  }
-
-  @Test
-  void a_kept_side_of_an_older_version_is_refused_with_advice() throws IOException {
-    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.start();
-    try {
-      var host = new ApiOnlyHost(server.getAddress());
-      var other = new OtherSide(List.of(), List.of());
-
-      assertThatThrownBy(() -> new SwarmOverSsh().keepHomes(host, other, true))
-          .isInstanceOfSatisfying(
-              UserError.class, e -> assertThat(e.hint()).contains("with skep 0.9.0"));
-    } finally {
-      server.stop(0);
-    }
   }
 
   @Test

@@ -73,15 +73,20 @@ public record BootstrapPlan(List<Stage> stages) {
   ///   steps
   public static BootstrapPlan of(Inventory inventory, List<HostReport> sights, Release release) {
     var prepare = new ArrayList<BootstrapStep>();
+    var refused = new ArrayList<BootstrapStep>();
     var roll = new ArrayList<BootstrapStep>();
+    var versions = new VersionChecks(sights);
     for (var sight : sights) {
+      boolean isRefused = versions.isRefused(sight);
+      var restarts = isRefused ? refused : roll;
       sight
           .facts()
-          .ifPresent(
-              facts -> new OneHost(sight.name(), facts, release, prepare, roll).plan(inventory));
+          .map(facts -> new OneHost(sight.name(), facts, release, isRefused, prepare, restarts))
+          .ifPresent(host -> host.plan(inventory));
     }
     var stages = new ArrayList<Stage>();
     add(stages, "prepare the hosts", true, prepare);
+    add(stages, "upgrade refused workers", false, refused);
     add(stages, "bring nodes back", false, rejoins(sights));
     add(stages, "roll to another version", false, rolled(roll, sights));
     membership(inventory, sights, stages);
@@ -195,12 +200,16 @@ public record BootstrapPlan(List<Stage> stages) {
   }
 
   /// Creates the steps of one host.
+  ///
+  /// @param isRefused whether its daemon is too old for the swarm. Its node is down anyway, so its
+  ///   restart does not wait until all nodes are healthy.
   private record OneHost(
       String host,
       HostFacts facts,
       Release release,
+      boolean isRefused,
       List<BootstrapStep> prepare,
-      List<BootstrapStep> roll) {
+      List<BootstrapStep> restarts) {
 
     void plan(Inventory inventory) {
       var missing = HostPackages.missing(facts);
@@ -307,13 +316,15 @@ public record BootstrapPlan(List<Stage> stages) {
       service();
       needrestart();
       if (isMember && !(isActive && isRunningIt && isSupervised)) {
-        roll.add(
+        restarts.add(
             new BootstrapStep(
                 host,
                 "version.roll",
                 "restart as skep " + release.version(),
                 isRunningIt ? "was started by hand" : other,
-                new Work.Roll(HostScripts.activate(directory), HostScripts.restart()),
+                isRefused
+                    ? HostScripts.upgrade(directory)
+                    : new Work.Roll(HostScripts.activate(directory), HostScripts.restart()),
                 HostScripts.undo("service.start")));
       } else if (!isMember && !(skep.isRunning() && isRunningIt && isSupervised)) {
         step(
@@ -458,6 +469,11 @@ public record BootstrapPlan(List<Stage> stages) {
 
     public boolean wantsDownload(String host, HostFacts facts) {
       return runtimes.withoutDownload(host, facts, jarHash.substring(0, SHORT)).isEmpty();
+    }
+
+    /// Whether the host's current version is this very jar.
+    boolean isCurrentOn(HostFacts facts) {
+      return facts.skep().file("current").startsWith("versions/" + jarHash.substring(0, SHORT));
     }
 
     /// Directory below `/opt/skep/versions`.

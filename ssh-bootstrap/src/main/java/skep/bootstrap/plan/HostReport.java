@@ -7,6 +7,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
+import skep.model.SkepVersion;
 
 /// A host of the inventory with everything that was found out about it.
 ///
@@ -15,6 +16,7 @@ import skep.bootstrap.inventory.HostEntry;
 /// @param newKeys `host fingerprint` of each new key, including those of jump hosts
 /// @param trouble reason why some or all facts are missing
 /// @param shownName for people; see [skep.bootstrap.inventory.ShownNames]
+/// @param nodes all nodes of its swarm; empty unless it is a manager that lists them
 @RecordBuilder
 public record HostReport(
     HostEntry entry,
@@ -23,11 +25,13 @@ public record HostReport(
     List<String> newKeys,
     Optional<HostFacts> facts,
     Optional<Trouble> trouble,
-    String shownName)
+    String shownName,
+    List<ListedNode> nodes)
     implements HostReportBuilder.With {
 
   public HostReport {
     newKeys = List.copyOf(newKeys);
+    nodes = List.copyOf(nodes);
   }
 
   public HostReport(
@@ -37,7 +41,7 @@ public record HostReport(
       List<String> newKeys,
       Optional<HostFacts> facts,
       Optional<Trouble> trouble) {
-    this(entry, connectMillis, key, newKeys, facts, trouble, entry.name());
+    this(entry, connectMillis, key, newKeys, facts, trouble, entry.name(), List.of());
   }
 
   /// The shown name of the host that the inventory calls `name`.
@@ -48,6 +52,12 @@ public record HostReport(
         .findFirst()
         .orElse(name);
   }
+
+  /// A node as a manager lists it.
+  ///
+  /// @param version that it ran when it last described itself
+  public record ListedNode(
+      String id, String hostname, boolean isManager, boolean isReady, SkepVersion version) {}
 
   /// @param fix what to do
   public record Trouble(HostException.Reason reason, String text, String fix) {

@@ -268,6 +268,12 @@ final class HostScripts {
         + ANSWERS;
   }
 
+  /// Restarts the daemon with another version, whatever the swarm's health is.
+  static Work.Shell upgrade(String directory) {
+    var restart = "set +e\n" + activate(directory) + restart();
+    return new Work.Shell("false", restart, "true", Duration.ofMinutes(4));
+  }
+
   /// Neither starts nor restarts the Engine.
   static Work.Shell dockerEnable(HostFacts.Platform platform) {
     var isEnabled = FactsScript.DOCKER_BOOT + "[ \"$(docker_at_boot)\" = yes ]";

@@ -68,6 +68,7 @@ public final class Preflight {
       boolean isEvenAllowed,
       Set<String> chosen) {
     var preflight = new Preflight(inventory, sights, release, isEvenAllowed, chosen);
+    preflight.faults.addAll(new VersionChecks(sights).problems(release, chosen));
     preflight.together(sights);
     sights.forEach(sight -> preflight.host(sight, sights));
     preflight.unusedRuntimes(sights);

@@ -76,6 +76,21 @@ final class Facts {
                 MemberStanding.UNKNOWN)));
   }
 
+  /// An active member in the first epoch of its swarm.
+  static SwarmMembership membership(String node, boolean isManager, String version) {
+    return new SwarmMembership(
+        "active",
+        node,
+        "swarm1",
+        isManager,
+        version,
+        "",
+        new TreeMap<>(),
+        "",
+        PoolSettings.DEFAULT,
+        new MemberStanding(1, "first", isManager, isManager, Optional.empty()));
+  }
+
   /// With only the operator's own runtime.
   static BootstrapPlan.Release release(
       String version, String jarHash, long jarBytes, JavaRuntime own) {

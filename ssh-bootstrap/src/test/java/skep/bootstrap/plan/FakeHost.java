@@ -135,7 +135,7 @@ final class FakeHost implements RemoteHost {
   }
 
   private Outcome effect(String text) {
-    if (text.contains("/run/skep-bootstrap.lock")) {
+    if (text.startsWith("for d in /run/skep-bootstrap.lock")) {
       return lock(text);
     }
     if (text.contains("skep-upload-")) {

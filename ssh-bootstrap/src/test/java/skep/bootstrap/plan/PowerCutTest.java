@@ -121,6 +121,20 @@ class PowerCutTest {
             "./current ./versions/V/.complete ./versions/V/skep.jar");
   }
 
+  @Test
+  void the_installed_version_is_known_without_a_daemon() throws Exception {
+    var script = FactsScript.script(true).text();
+    install();
+    Files.writeString(root.resolve("opt/skep/current/skep.jar"), "");
+    assertThat(run(script).out().lines()).as("a damaged jar").contains("skep.program=0.11.0");
+
+    Files.delete(root.resolve("opt/skep/current/release"));
+    assertThat(run(script).out().lines()).as("a Java that says nothing").contains("skep.program=");
+
+    stub("opt/skep/current/java/bin/java", "echo skep version 0.9.0+f0f34903");
+    assertThat(run(script).out().lines()).contains("skep.program=0.9.0+f0f34903");
+  }
+
   /// The condition is that of `HostLock` in skep 0.10.0.
   @Test
   void a_daemons_start_takes_the_lock_of_older_versions_for_good() throws Exception {
