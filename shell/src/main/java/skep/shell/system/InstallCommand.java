@@ -19,6 +19,7 @@ import skep.bootstrap.run.RuntimeImage;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.model.SkepVersion;
 import skep.shell.bootstrap.ProgramJar;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -84,6 +85,11 @@ final class InstallCommand {
           "--with-java needs jlink, and " + javaHome + " has none", "set JAVA_HOME to a JDK 25");
     }
     withJava |= RuntimeImage.canReduce(javaHome) && needsRuntime(prefix, javaHome);
+    requireNotOlder(arguments.text("--jar"), prefix.resolve(JAR));
+    if (prefix.equals(Path.of(DEFAULT_PREFIX))) {
+      // This prefix also has the launcher of a host that bootstrap has set up.
+      requireNotOlder(arguments.text("--jar"), Path.of("/opt/skep/current/skep.jar"));
+    }
     if (arguments.isOn("--dry-run")) {
       texts.keySet().forEach(file -> context.line(prefix.resolve(file).toString()));
       context.line(prefix.resolve(JAR).toString());
@@ -105,6 +111,34 @@ final class InstallCommand {
       context.daemonStarter().startAtBoot(true);
     }
     return Exit.OK;
+  }
+
+  /// @param given path of the jar to install; empty: of this program
+  private static void requireNotOlder(String given, Path installed) {
+    if (!Files.exists(installed)) {
+      return;
+    }
+    var present =
+        SkepVersion.parse(ProgramJar.version(installed))
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.CONFLICT,
+                    "%s does not tell its version, and may be newer; nothing was changed"
+                        .formatted(installed),
+                    "if that file is damaged, delete it and run this command again"));
+    try (var jar = ProgramJar.of(given)) {
+      var version = SkepVersion.parse(jar.version());
+      if (version.filter(it -> !it.isOlderThan(present)).isEmpty()) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "%s is skep %s, and skep never replaces it with %s; nothing was changed"
+                .formatted(
+                    installed,
+                    present,
+                    version.map(it -> "the older " + it).orElse("an unknown version")),
+            "install skep %s or newer, or use another --prefix".formatted(present));
+      }
+    }
   }
 
   /// The jar and what starts it.

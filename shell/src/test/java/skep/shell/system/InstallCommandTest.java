@@ -32,10 +32,16 @@ class InstallCommandTest {
         InstallCommand.command(Commands::table, javaHome), Map.of(), "install " + flags);
   }
 
-  /// A jar with one file.
   private Path jar(String name, String text) throws IOException {
+    return jar(name, text, "0.11.0");
+  }
+
+  /// A jar with a manifest and one file.
+  private Path jar(String name, String text, String version) throws IOException {
     var jar = directory.resolve(name);
     try (var out = new ZipOutputStream(Files.newOutputStream(jar))) {
+      out.putNextEntry(new ZipEntry("META-INF/MANIFEST.MF"));
+      out.write(("Implementation-Version: " + version + "\n").getBytes(StandardCharsets.UTF_8));
       out.putNextEntry(new ZipEntry("text"));
       out.write(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -93,6 +99,23 @@ class InstallCommandTest {
 
     assertThat(directory.resolve("p/lib/skep.jar")).hasSameBinaryContentAs(jar);
     assertThat(directory.resolve("p/lib")).isDirectoryNotContaining("glob:**.skep*");
+  }
+
+  @Test
+  void a_newer_or_unknown_version_is_not_replaced() throws IOException {
+    var newer = jar("newer.jar", "one", "0.12.0");
+    var installed = directory.resolve("p/lib/skep.jar");
+    var older = "--prefix " + directory + "/p --jar " + jar("older.jar", "two");
+    install(older).exits(0);
+    install("--prefix " + directory + "/p --jar " + newer).exits(0);
+
+    assertThat(install(older).exits(4).err())
+        .contains("is skep 0.12.0, and skep never replaces it with the older 0.11.0");
+    install("--dry-run " + older).exits(4);
+    assertThat(installed).hasSameBinaryContentAs(newer);
+
+    Files.writeString(installed, "");
+    assertThat(install(older).exits(4).err()).contains("does not tell its version");
   }
 
   @Test
