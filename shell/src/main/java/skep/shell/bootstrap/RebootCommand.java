@@ -18,6 +18,7 @@ import skep.common.NodesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.model.SkepVersion;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.bootstrap.RebootPlan.Turn;
@@ -50,6 +51,7 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     try (var bootstrap = Bootstrap.of(context, arguments, inventory, HostSource.SAVED);
         var _ = new SavedSwarm(context, bootstrap).lock()) {
       bootstrap.seeConfirmed();
+      bootstrap.managers().forEach(RebootCommand::requireSupported);
       var command = new RebootCommand(context, arguments, bootstrap);
       var plan = command.plan(balancerWait);
       command.show(plan);
@@ -72,6 +74,21 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
           Exit.FAILED,
           "cannot lock the swarm: " + FileTrouble.reason(e),
           "check ~/.local/state/skep");
+    }
+  }
+
+  /// Bootstrap's own connections accept a daemon of any release, so that `apply` can upgrade it.
+  private static void requireSupported(HostReport manager) {
+    if (manager
+        .member()
+        .flatMap(member -> SkepVersion.parse(member.version()))
+        .filter(version -> version.isOlderThan(SkepVersion.OLDEST))
+        .isPresent()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "the manager %s runs a skep before %s, which skep %s cannot reboot; nothing was changed"
+              .formatted(manager.shownName(), SkepVersion.OLDEST, SkepVersion.CURRENT),
+          "upgrade first: skep bootstrap apply");
     }
   }
 
