@@ -103,10 +103,8 @@ final class RetryingApiTest implements Api {
     assertThat(seconds()).isLessThan(65);
   }
 
-  /// Without the route for progress, the wait polls the service.
-  @ParameterizedTest
-  @CsvSource({"/skep/progress", "/services/s1"})
-  void the_wait_for_a_rollout_notes_an_outage_once(String path) {
+  @Test
+  void the_wait_for_a_rollout_notes_an_outage_once() {
     var service =
         """
         {"ID":"s1","Version":{"Index":1},"Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":1}},

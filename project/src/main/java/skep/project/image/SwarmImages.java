@@ -21,12 +21,7 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
 
   public static SwarmImages read(PlanContext context) {
     context.prefetch(ImagesApi.list(), NodesApi.list());
-    var images = context.get(ImagesApi.list());
-    return new SwarmImages(images, context.get(NodesApi.list()));
-  }
-
-  public static boolean knowsImages(Node node) {
-    return node.description().level() >= Feature.PUSHED_IMAGES.level();
+    return new SwarmImages(context.get(ImagesApi.list()), context.get(NodesApi.list()));
   }
 
   /// The nodes that images are built for. An Engine that is silent now may only be slow.

@@ -286,17 +286,6 @@ final class DoctorCommand {
       findings.addAll(test.get());
     } catch (ApiException e) {
       notChecked(check, VersionCheck.reason(e));
-      // An earlier daemon does not report this in its status.
-      boolean isListed =
-          checkedStatus.stream()
-              .flatMap(it -> it.problems().stream())
-              .anyMatch(it ->
-                  ProblemKind.of(it.kind()) == ProblemKind.MANAGER_UNUSABLE
-                      && it.name().equals(name));
-      if (isManager && !isListed && e.kind().filter("NOT_A_MANAGER"::equals).isPresent()) {
-        var found = name + " cannot run commands: the leader treats it as a worker";
-        addOnce(SwarmFindings.unusableManager(name, found));
-      }
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
     }
