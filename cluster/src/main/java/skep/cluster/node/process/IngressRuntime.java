@@ -3,7 +3,6 @@ package skep.cluster.node.process;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import skep.base.AtomicFile;
 import skep.cluster.agent.Ingress;
 import skep.cluster.firewall.linux.HostFirewall;
 import skep.cluster.ingress.nft.AcceleratedDataPath;
@@ -44,8 +42,6 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.TaskSocket;
 import skep.ingress.tls.HostCertificates;
 import skep.model.Certificate;
-import skep.model.Feature;
-import skep.model.ModelJson;
 
 /// This node's ingress: the proxy process with the host's firewall rules around it, or, in the demo
 /// and on other systems than Linux, a portable data path in this process.
@@ -58,14 +54,10 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(IngressRuntime.class.getName());
 
-  /// What the ports of a saved table may need, the oldest first.
-  private static final List<Feature> KEPT_FEATURES =
-      List.of(Feature.NONE, Feature.HOST_IPS, Feature.ADDRESS_FAMILIES);
-
   private static final Duration GUARD_PERIOD = Duration.ofSeconds(5);
 
   private final DataPathSettings settings;
-  private final Optional<Path> kept;
+  private final Optional<IngressFile> kept;
 
   /// Completes with why the loop has ended, whenever the owner begins to listen.
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
@@ -105,7 +97,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
     this.settings = DataPathSettings.of(nodeId, loop::fail, new HostCertificates(JdkTls::new));
-    this.kept = kept;
+    this.kept = kept.map(IngressFile::new);
     this.inProcess = () -> new PortableDataPath(settings);
     this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
     this.proxyLog = process.map(it -> new RemoteRequestLog(it, kept.orElseThrow()));
@@ -139,7 +131,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
       try {
         hasProxyChanged = false;
         result.complete(apply(table));
-        keep(table);
+        kept.ifPresent(file -> file.write(table));
       } catch (RuntimeException | Error bug) {
         result.completeExceptionally(bug);
         throw bug;
@@ -153,7 +145,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     dataKeys = Optional.of(keys);
     loop.execute(() -> {
       certificateFile().ifPresent(file -> file.read(this::useCertificates));
-      serveKept();
+      kept.ifPresent(file -> file.read(this::apply));
     });
   }
 
@@ -208,7 +200,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private Optional<CertificateFile> certificateFile() {
     return kept.flatMap(table ->
         dataKeys.map(
-            keys -> new CertificateFile(table.resolveSibling(CertificateFile.NAME), keys)));
+            keys -> new CertificateFile(table.path().resolveSibling(CertificateFile.NAME), keys)));
   }
 
   @Override
@@ -375,58 +367,6 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     var serving = path.orElseGet(this::begin);
     path = Optional.of(serving);
     return serving.apply(table).problems().stream().map(IngressRuntime::fault).toList();
-  }
-
-  private void serveKept() {
-    var file =
-        kept.flatMap(plain ->
-            KEPT_FEATURES.stream()
-                .map(feature -> keptFile(plain, feature))
-                .filter(Files::exists)
-                .findFirst());
-    if (file.isEmpty()) {
-      return;
-    }
-    try {
-      apply(ModelJson.read(IngressTable.class, Files.readAllBytes(file.get())));
-    } catch (IOException | IllegalArgumentException damaged) {
-      LOG.log(Level.WARNING, "published ports wait for a manager: " + file.get(), damaged);
-    }
-  }
-
-  /// The file for a table whose ports need `feature`. An earlier version must not find it after a
-  /// downgrade: it would open them on more addresses.
-  private static Path keptFile(Path plain, Feature feature) {
-    var suffix = feature.equals(Feature.HOST_IPS) ? ".host-ips" : ".level-" + feature.level();
-    return feature.equals(Feature.NONE)
-        ? plain
-        : plain.resolveSibling(plain.getFileName() + suffix);
-  }
-
-  /// Not forced to disk: it is a copy of what the managers know.
-  private void keep(IngressTable table) {
-    if (kept.isEmpty()) {
-      return;
-    }
-    try {
-      var needed =
-          table.routes().stream()
-              .map(route -> route.options().feature())
-              .reduce(Feature.NONE, Feature::and);
-      for (var feature : KEPT_FEATURES) {
-        if (table.isEmpty() || !feature.equals(needed)) {
-          Files.deleteIfExists(keptFile(kept.get(), feature));
-        }
-      }
-      if (!table.isEmpty()) {
-        AtomicFile.at(keptFile(kept.get(), needed))
-            .permissionsByUmask()
-            .unsynced()
-            .write(ModelJson.bytes(table));
-      }
-    } catch (IOException e) {
-      LOG.log(Level.WARNING, "the table of published ports could not be saved: " + e);
-    }
   }
 
   /// Rules and proxies of an earlier daemon would still take connections to ports that nobody
