@@ -86,14 +86,9 @@ public final class Agent {
   private boolean isStarted;
   private boolean isStopped;
   private boolean isCleared;
-  private volatile Optional<LastManager> lastManager = Optional.empty();
+  private volatile Optional<String> lastManager = Optional.empty();
   private volatile Optional<AgentMessage.HostRefused> refusal = Optional.empty();
   private long sessionNumber;
-
-  /// The manager of the latest session.
-  ///
-  /// @param level the manager's feature level
-  public record LastManager(String address, int level) {}
 
   /// The interfaces through which the agent reaches the engine, the managers and the rest of the
   /// node.
@@ -175,11 +170,11 @@ public final class Agent {
 
   /// Handles a manager's claim that this node was removed from the swarm.
   ///
-  /// @param epoch the manager's epoch, or empty if its feature level is below 48
+  /// @param epoch the manager's epoch
   /// @param leave runs on the loop, unless this node does not follow managers of that epoch
-  public void removedIn(Optional<Epoch> epoch, Runnable leave) {
+  public void removedIn(Epoch epoch, Runnable leave) {
     loop.execute(() -> {
-      if (epoch.map(session::follows).orElse(true)) {
+      if (session.follows(epoch)) {
         leave.run();
       }
     });
@@ -210,8 +205,8 @@ public final class Agent {
     return sessionNumber;
   }
 
-  /// Returns the manager of the latest session, or empty before the first session.
-  public Optional<LastManager> lastManager() {
+  /// Returns the address of the latest session's manager, or empty before the first session.
+  public Optional<String> lastManager() {
     return lastManager;
   }
 
@@ -375,16 +370,16 @@ public final class Agent {
     }
 
     @Override
-    public void connected(String address, String managerId, int level) {
+    public void connected(String address, String managerId) {
       isSearching = false;
       refusal = Optional.empty();
       sessionNumber++;
-      lastManager = Optional.of(new LastManager(address, level));
+      lastManager = Optional.of(address);
       fileData.clear();
-      reports.connected(level);
+      reports.connected();
       ingress.connected();
       overlay.connected();
-      volumes.connected(level);
+      volumes.connected();
       reports.reportSoon();
       listener.session(new SessionState.Connected(address, managerId, loop.now()));
     }

@@ -88,8 +88,7 @@ public final class AgentSession {
     /// Sent with each heartbeat.
     boolean isEngineUp();
 
-    /// @param level the manager's {@link skep.model.Feature} level
-    void connected(String address, String managerId, int level);
+    void connected(String address, String managerId);
 
     void searching(String reason);
 
@@ -393,7 +392,7 @@ public final class AgentSession {
       later(period, this::beat);
       if (isFirst) {
         LOG.log(Level.INFO, () -> "session with " + address);
-        owner.connected(address, from.peerNodeId(), welcome.level());
+        owner.connected(address, from.peerNodeId());
       }
     }
 

@@ -126,8 +126,8 @@ final class IngressSubscriber {
     }
   }
 
-  /// Sets the addresses of the swarm's nodes. Empty means unknown, which older leaders send during
-  /// each join.
+  /// Sets the addresses of the swarm's nodes. Empty means that no node has reported its addresses
+  /// yet.
   void nodes(SortedSet<String> addresses) {
     if (!addresses.isEmpty()) {
       nodes = Optional.of(addresses);

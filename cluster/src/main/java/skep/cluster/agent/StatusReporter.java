@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.cluster.session.AgentMessage.Report;
-import skep.model.Feature;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 
@@ -52,9 +51,6 @@ final class StatusReporter {
   /// The number of the last report sent in this session, or 0 before the first report.
   private long lastNumber;
 
-  /// The [Feature] level of the manager in the current session.
-  private int managerLevel;
-
   private Optional<EventLoop.Timer> reportTimer = Optional.empty();
   private Optional<EventLoop.Timer> resendTimer = Optional.empty();
   private long reportedNanos;
@@ -86,10 +82,9 @@ final class StatusReporter {
     entries.keySet().retainAll(taskIds);
   }
 
-  /// Begins a new session with a manager of the given feature level. Report numbers restart at 1,
-  /// and all unconfirmed statuses will be sent again.
-  void connected(int level) {
-    managerLevel = level;
+  /// Begins a new session. Report numbers restart at 1, and all unconfirmed statuses will be sent
+  /// again.
+  void connected() {
     lastNumber = 0;
     markAllUnsent();
   }
@@ -170,8 +165,7 @@ final class StatusReporter {
     entries.replaceAll((_, entry) -> new Entry(entry.status, UNSENT));
   }
 
-  /// Sends all unsent statuses, in as many reports as needed. A status is sent without its cause if
-  /// the manager is too old to know that kind of cause.
+  /// Sends all unsent statuses, in as many reports as needed.
   ///
   /// @return the number of the last report sent, or empty if there was nothing to send
   private Optional<Long> flush() {
@@ -182,11 +176,7 @@ final class StatusReporter {
         if (batch.isEmpty()) {
           lastNumber++;
         }
-        var status = entry.getValue().status;
-        var feature = status.cause().feature();
-        boolean isCauseTooNew =
-            !feature.equals(Feature.TASK_CAUSES) && managerLevel < feature.level();
-        batch.add(new Observed(entry.getKey(), isCauseTooNew ? status.withoutCause() : status));
+        batch.add(new Observed(entry.getKey(), entry.getValue().status));
         entry.setValue(new Entry(entry.getValue().status, lastNumber));
       }
       if (batch.size() == MAX_STATUSES) {

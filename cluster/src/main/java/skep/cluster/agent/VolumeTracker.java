@@ -19,7 +19,6 @@ import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage;
 import skep.core.store.TaskReason;
 import skep.core.volumes.RoundRules;
-import skep.model.Feature;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
@@ -59,7 +58,7 @@ final class VolumeTracker {
   private long newestEndedRead;
   private int storeFailures;
   private long reportsSent;
-  private boolean isReporting;
+  private boolean hasConnected;
   private boolean isScanning;
   private boolean isFailing;
   private boolean isStopped;
@@ -85,9 +84,8 @@ final class VolumeTracker {
     watch.ifPresent(TaskRunner::close);
   }
 
-  /// @param managerLevel {@link Feature} level of the new session's manager
-  void connected(int managerLevel) {
-    isReporting = managerLevel >= Feature.VOLUMES.level();
+  void connected() {
+    hasConnected = true;
     reported = Optional.empty();
     if (rounds.isEmpty() || storeFailures > 0) {
       readCopyStore();
@@ -320,7 +318,7 @@ final class VolumeTracker {
         claims.put(check.claim().name(), asMarked(check.claim()));
       }
     }
-    if (isReporting && !reported.equals(Optional.of(copies))) {
+    if (hasConnected && !reported.equals(Optional.of(copies))) {
       reported = Optional.of(copies);
       sender.accept(
           new AgentMessage.Volumes(

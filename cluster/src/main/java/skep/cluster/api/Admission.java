@@ -72,8 +72,7 @@ public interface Admission {
 
   /// @param time the manager's clock
   /// @param removed whether the node in question was removed from the swarm
-  /// @param epoch the manager's epoch; absent unless the node was removed, and from earlier
-  ///   versions
+  /// @param epoch the manager's epoch; absent unless the node was removed
   @Json
   record Standing(
       @Json.Property("Time") Instant time,
@@ -94,7 +93,7 @@ public interface Admission {
   /// @param csrPem request for a key that never leaves its node
   /// @param advertiseAddr `host:port` where other nodes can dial the new one
   /// @param level the new node's {@link Feature} level
-  /// @param hostId the same in each join of one host; absent from earlier versions
+  /// @param hostId the same in each join of one host
   @Json
   record JoinAsk(
       @Json.Property("Token") String token,

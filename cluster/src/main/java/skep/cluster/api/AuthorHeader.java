@@ -19,7 +19,7 @@ public final class AuthorHeader {
     return URLEncoder.encode(author.user(), UTF_8) + ":" + URLEncoder.encode(author.login(), UTF_8);
   }
 
-  /// Earlier versions of skep forward no such header, so their users are unknown.
+  /// The author's user and login are empty if the header is missing or malformed.
   static Author read(ApiRequest request, String node) {
     var parts = request.header(NAME).orElse("").split(":", -1);
     try {

@@ -10,7 +10,6 @@ import skep.core.access.Caller;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.Lookup;
-import skep.model.Feature;
 import skep.model.HistoryEntry.Author;
 import skep.model.Limits;
 import skep.model.Node;
@@ -56,9 +55,7 @@ public record Call(ApiRequest request, String id, Caller caller) {
             .map(user ->
                 new Author(user.name(), "", node, request.key().orElseThrow(), Optional.empty()))
             .orElseGet(() -> AuthorHeader.read(request, node));
-    return manager.state().managersWithout(Feature.CLAIMED_NAMES).isEmpty()
-        ? author.claiming(AuthorHeader.person(request))
-        : author;
+    return author.claiming(AuthorHeader.person(request));
   }
 
   /// Whether the client is one of Docker's.

@@ -103,11 +103,6 @@ public record LogQuery(
     return Optional.of(Integer.valueOf(text));
   }
 
-  /// Whether a line is wanted. Nodes of earlier versions send all lines.
-  public boolean isWanted(LogLine line) {
-    return pattern.isEmpty() || pattern.get().isIn(line);
-  }
-
   /// A part that a pattern has selected stands alone, because its neighbours may be left out.
   public LogLine shown(LogLine line) {
     return pattern.isPresent() && line.isPartial()

@@ -23,7 +23,7 @@ public final class RepeatedCalls {
 
   /// Blocks until the work has ended, or the leader has stopped waiting.
   public ApiResponse respond(AgentMessage.Call call, Supplier<ApiResponse> work) {
-    // A leader of an earlier version names no request.
+    // The leader names no request if the client has sent no request id.
     var request = call.query().getOrDefault("request", call.id());
     var result = byRequest.computeIfAbsent(request, _ -> start(request, work));
     try {

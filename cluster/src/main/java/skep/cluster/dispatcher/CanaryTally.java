@@ -17,7 +17,6 @@ import skep.ingress.table.CanaryReport;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.Node.NodeState;
 import skep.model.VisitorCounts;
 
@@ -94,7 +93,7 @@ final class CanaryTally {
     follow(state);
     var sums = new ArrayList<SideCounts>();
     byService.forEach((id, counts) -> {
-      var sum = sum(state, id, counts);
+      var sum = sum(counts);
       var completeAt =
           endOf(state, id, counts)
               .filter(end -> !now.isBefore(end))
@@ -126,29 +125,24 @@ final class CanaryTally {
   private static boolean haveAllReported(ClusterState state, NodeCounts counts, Instant end) {
     return state.nodes().values().stream()
         .filter(node -> node.status().state() != NodeState.DOWN)
-        .filter(node -> node.description().level() >= Feature.CANARIES.level())
         .map(node -> counts.heard().get(node.id()))
         .allMatch(heard -> heard != null && heard.covers(end));
   }
 
   /// A visitor that several nodes or routes name counts once.
-  private static CanaryCounts sum(ClusterState state, String id, NodeCounts counts) {
-    var canary = state.service(id).flatMap(service -> Trials.of(state, service).canary());
-    int percent = canary.map(it -> it.progress().rule().percent()).orElse(0);
+  private static CanaryCounts sum(NodeCounts counts) {
     var sum = CanaryCounts.NONE;
     var named = new TreeMap<Long, VisitorCounts>();
     for (var report : counts.byNode().values().stream().flatMap(List::stream).toList()) {
-      // The counts of an earlier version are of use only with the canary's share.
-      if (percent > 0 || report.counts().visitors().isPresent()) {
-        sum =
-            sum.plus(report.counts().withVisitors(Optional.of(report.counts().visitors(percent))));
-      }
+      sum = sum.plus(report.counts());
       report
           .failed()
           .forEach(it ->
               named.putIfAbsent(it.id(), VisitorCounts.ofFailure(it.isOfNew(), it.percent())));
     }
-    var visitors = named.values().stream().reduce(sum.visitors(percent), VisitorCounts::plus);
+    var visitors =
+        named.values().stream()
+            .reduce(sum.visitors().orElse(VisitorCounts.NONE), VisitorCounts::plus);
     return sum.withVisitors(Optional.of(visitors));
   }
 

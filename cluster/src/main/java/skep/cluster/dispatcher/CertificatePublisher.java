@@ -9,7 +9,6 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Certificate;
 import skep.model.Cluster;
-import skep.model.Feature;
 
 /// Publishes the web certificates, with their keys. Its versions are revisions of the state.
 final class CertificatePublisher extends TablePublisher<CertificatePublisher.NodeCertificates> {
@@ -28,10 +27,6 @@ final class CertificatePublisher extends TablePublisher<CertificatePublisher.Nod
     }
   }
 
-  CertificatePublisher() {
-    super(Feature.CERTIFICATES.level());
-  }
-
   @Override
   void reset(ClusterState state) {
     touched.clear();
@@ -39,7 +34,7 @@ final class CertificatePublisher extends TablePublisher<CertificatePublisher.Nod
   }
 
   @Override
-  NodeCertificates subscribe(SessionLink link, int level, ClusterState state) {
+  NodeCertificates subscribe(SessionLink link, ClusterState state) {
     tell(link, state, true, state.all(Certificate.KIND).keySet());
     return new NodeCertificates(link);
   }

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.client.NetworkProblem;
 import skep.cluster.loop.EventLoop;
@@ -36,7 +35,6 @@ import skep.core.volumes.VolumeReports;
 import skep.ingress.table.IngressFacts;
 import skep.model.Cluster;
 import skep.model.Epoch;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
@@ -170,11 +168,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     if (fromAgent instanceof AgentMessage.Hello(var description)) {
       // After a recovery, an agent that has not confirmed this epoch may stay with its old
-      // managers, so its node must not become Ready. Agents of older versions always follow.
-      boolean acceptsEpoch =
-          linksInThisEpoch.remove(link)
-              || epoch.isFirst()
-              || description.level() < Feature.KEPT_WRITES.level();
+      // managers, so its node must not become Ready.
+      boolean acceptsEpoch = linksInThisEpoch.remove(link) || epoch.isFirst();
       // A new leader must catch up first, or it might tell a valid node that the node was removed.
       // An agent that is too old is refused in any epoch, so its node cannot become Ready.
       if ((acceptsEpoch || VersionRule.isTooOld(description.level())) && leader.isReady()) {
@@ -285,12 +280,6 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             || batch.isAbout(Standby.KIND)
             || batch.isAbout(RetiredCopy.KIND);
     scheduleFlush();
-    if (batch.isAbout(Node.KIND)
-        && Stream.of(Feature.CONTAINER_NAMES, Feature.STOPPED_CONTAINERS, Feature.LOCAL_RESTARTS)
-            .anyMatch(it ->
-                before.managersWithout(it).isEmpty() != after.managersWithout(it).isEmpty())) {
-      after.services().keySet().forEach(id -> touchTasks(after, id));
-    }
     for (var task : new NodeTasks(after).toProbe(before, batch)) {
       task.nodeId().ifPresent(node -> touch(node, task.id()));
     }
@@ -456,7 +445,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     link.allowSilence(liveness.linkSilence());
     link.send(messages.welcome());
     sendTrust(session);
-    tables.opened(link, description.level());
+    tables.opened(link);
     session.sendClaims(NodeOrders.claims(store.state(), nodeId));
     session.sendWhole(store.state().tasksOfNode(nodeId).values(), agentView());
     link.send(AgentMessage.Role.of(node.get()));

@@ -39,7 +39,6 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
   private List<String> addresses = List.of();
 
   IngressPublisher(EventLoop loop) {
-    super(0);
     this.loop = loop;
   }
 
@@ -51,12 +50,10 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
   }
 
   @Override
-  NodeIngress subscribe(SessionLink link, int level, ClusterState state) {
-    var node = new NodeIngress(link, level, loop.nanoTime());
-    if (node.knowsAddresses()) {
-      node.tell(List.of(new NodeAddresses(addresses)));
-    }
-    node.tellRoutes(TableParts.whole(feed.table()));
+  NodeIngress subscribe(SessionLink link, ClusterState state) {
+    var node = new NodeIngress(link, loop.nanoTime());
+    node.tell(List.of(new NodeAddresses(addresses)));
+    node.tell(TableParts.whole(feed.table()));
     return node;
   }
 
@@ -72,9 +69,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     var now = List.copyOf(IngressRouter.nodeAddresses(state));
     if (!now.equals(addresses)) {
       addresses = now;
-      nodes.values().stream()
-          .filter(NodeIngress::knowsAddresses)
-          .forEach(node -> node.tell(List.of(new NodeAddresses(now))));
+      nodes.values().forEach(node -> node.tell(List.of(new NodeAddresses(now))));
     }
   }
 
@@ -82,7 +77,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
   void flush(ClusterState state) {
     feed.update(state)
         .map(TableParts::change)
-        .ifPresent(parts -> nodes.values().forEach(node -> node.tellRoutes(parts)));
+        .ifPresent(parts -> nodes.values().forEach(node -> node.tell(parts)));
   }
 
   @Override
@@ -207,7 +202,6 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     private static final Duration FRESH = Duration.ofSeconds(5);
 
     private final SessionLink link;
-    private final int level;
     private long version;
     private List<PortFault> faults = List.of();
     private List<String> awaited = List.of();
@@ -219,42 +213,13 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     private long countedNanos;
     private boolean hasCounted;
 
-    NodeIngress(SessionLink link, int level, long nowNanos) {
+    NodeIngress(SessionLink link, long nowNanos) {
       this.link = link;
-      this.level = level;
       this.countedNanos = nowNanos;
     }
 
-    /// Versions of level 0 end a session when they hear of them.
-    boolean knowsAddresses() {
-      return level > 0;
-    }
-
     void tell(List<? extends AgentMessage.FromManager> parts) {
-      for (var part : parts) {
-        link.send(part instanceof IngressRoutes routes ? withKnownPorts(routes) : part);
-      }
-    }
-
-    /// A node that would open a port on more addresses than were asked for is told to close it.
-    private IngressRoutes withKnownPorts(IngressRoutes part) {
-      var known = new ArrayList<PortRoute>();
-      var removed = new ArrayList<>(part.removed());
-      for (var route : part.routes()) {
-        if (level >= route.options().feature().level()) {
-          known.add(route);
-        } else {
-          removed.add(route.published());
-        }
-      }
-      return part.with().routes(known).removed(removed).build();
-    }
-
-    /// A node that would ignore the guards of a route gets the route closed.
-    void tellRoutes(List<IngressRoutes> parts) {
-      for (var part : parts) {
-        tell(List.of(part.withHttp(part.http().forLevel(level))));
-      }
+      parts.forEach(link::send);
     }
 
     /// Version of the table that the node serves; 0 until it has reported.

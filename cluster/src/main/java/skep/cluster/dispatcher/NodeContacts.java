@@ -14,7 +14,6 @@ import skep.client.ManagerReport.HeardNodes;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.view.GroupView;
@@ -106,8 +105,7 @@ public final class NodeContacts {
   /// Stores whether another manager reaches `node`, which is Down.
   void record(Node node) {
     var name = Optional.ofNullable(witnesses.get(node.id())).map(Witness::name);
-    if (!name.equals(node.status().reachedBy())
-        && (name.isEmpty() || store.state().managersWithout(Feature.BROKEN_LINKS).isEmpty())) {
+    if (!name.equals(node.status().reachedBy())) {
       leader.nodeReached(node.id(), name);
     }
   }

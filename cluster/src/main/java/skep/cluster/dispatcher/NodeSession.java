@@ -19,10 +19,8 @@ import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.ContainerOrder;
 import skep.model.CopyJob;
-import skep.model.Feature;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
-import skep.model.StoredFile;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
@@ -116,9 +114,9 @@ final class NodeSession {
     return true;
   }
 
-  /// Tells the node whose home it is, unless it knows or cannot understand.
+  /// Tells the node whose home it is, unless it knows.
   void sendClaims(List<VolumeClaim> current) {
-    if (description.level() >= Feature.VOLUMES.level() && !claims.equals(Optional.of(current))) {
+    if (!claims.equals(Optional.of(current))) {
       isClaimWithdrawn |=
           claims.orElse(List.of()).stream()
               .anyMatch(
@@ -128,10 +126,9 @@ final class NodeSession {
     }
   }
 
-  /// Tells the node its copy jobs, unless it knows or cannot understand.
+  /// Tells the node its copy jobs, unless it knows.
   void sendJobs(List<CopyJob> current) {
-    if (description.level() >= Feature.VOLUME_COPIES.level()
-        && !jobs.equals(Optional.of(current))) {
+    if (!jobs.equals(Optional.of(current))) {
       jobs = Optional.of(current);
       link.send(new AgentMessage.CopyOrders(++jobsSent, current));
     }
@@ -237,9 +234,6 @@ final class NodeSession {
 
   /// Sends each file that these tasks need for their containers, once.
   private void sendFiles(List<Task> tasks) {
-    if (description.level() < StoredFile.FEATURE.level()) {
-      return;
-    }
     var files = new TreeMap<String, FileReference>();
     for (var task : tasks) {
       boolean needsContainer =

@@ -53,12 +53,10 @@ final class NodeTables {
   }
 
   /// A node's session begins.
-  ///
-  /// @param level of the node, see {@link skep.model.Feature}
-  void opened(SessionLink link, int level) {
+  void opened(SessionLink link) {
     flush();
     gate.returned(link.peerNodeId());
-    all.forEach(table -> table.opened(link, level, store.state()));
+    all.forEach(table -> table.opened(link, store.state()));
   }
 
   /// A node's session has ended. Tasks no longer wait for it, unless the log says that it is ready.

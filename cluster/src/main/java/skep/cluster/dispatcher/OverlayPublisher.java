@@ -15,7 +15,6 @@ import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.NodeAbility;
@@ -25,26 +24,20 @@ import skep.model.NodeAbility;
 final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay> {
   private final OverlayFeed feed = new OverlayFeed();
 
-  OverlayPublisher() {
-    super(Feature.NETWORKS.level());
-  }
-
   /// The table that was sent to a node, and the version that it serves.
   static final class NodeOverlay {
     private final SessionLink link;
     private OverlayTable sent = OverlayTable.EMPTY;
     private long served;
     private SortedMap<String, String> problems = new TreeMap<>();
-    private final int level;
 
     /// The ping histories of the encrypted (true) and the unencrypted (false) networks.
     private final SortedMap<Boolean, PathHistory> paths = new TreeMap<>();
 
     private boolean isFlushed;
 
-    NodeOverlay(SessionLink link, int level) {
+    NodeOverlay(SessionLink link) {
       this.link = link;
-      this.level = level;
     }
 
     void tell(OverlayTable own) {
@@ -71,8 +64,8 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
   }
 
   @Override
-  NodeOverlay subscribe(SessionLink link, int level, ClusterState state) {
-    var node = new NodeOverlay(link, level);
+  NodeOverlay subscribe(SessionLink link, ClusterState state) {
+    var node = new NodeOverlay(link);
     node.tell(feed.table().of(link.peerNodeId()));
     return node;
   }
@@ -123,7 +116,6 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
   private boolean hasNetwork(ClusterState state, String nodeId, PathPing ping) {
     var node = nodes.get(nodeId);
     return node != null
-        && node.level >= Feature.PATH_PROBES.level()
         && node.served > 0
         && !node.problems.containsKey(ping.networkId())
         && state.node(nodeId).filter(it -> NodeAbility.of(it).takesWork()).isPresent();

@@ -14,21 +14,14 @@ import skep.model.Node.NodeState;
 ///
 /// @param <N> what is known about one node in its current session
 abstract class TablePublisher<N> {
-  /// By node id, for nodes with a session that know this table.
+  /// By node id, for nodes with a session.
   final SortedMap<String, N> nodes = new TreeMap<>();
-
-  private final int firstLevel;
-
-  /// @param firstLevel nodes of a lower {@link skep.model.Feature} level get nothing
-  TablePublisher(int firstLevel) {
-    this.firstLevel = firstLevel;
-  }
 
   /// Starts over from `state`. Versions continue to rise.
   abstract void reset(ClusterState state);
 
   /// Sends the whole table.
-  abstract N subscribe(SessionLink link, int level, ClusterState state);
+  abstract N subscribe(SessionLink link, ClusterState state);
 
   /// Marks what `batch` may have changed.
   abstract void applied(ClusterState before, ClusterState after, Batch batch);
@@ -46,10 +39,8 @@ abstract class TablePublisher<N> {
     reset(state);
   }
 
-  final void opened(SessionLink link, int level, ClusterState state) {
-    if (level >= firstLevel) {
-      nodes.put(link.peerNodeId(), subscribe(link, level, state));
-    }
+  final void opened(SessionLink link, ClusterState state) {
+    nodes.put(link.peerNodeId(), subscribe(link, state));
   }
 
   final Optional<N> node(String nodeId) {
@@ -64,8 +55,7 @@ abstract class TablePublisher<N> {
       var known = nodes.get(node.id());
       if (known != null) {
         least = Math.min(least, served(known));
-      } else if (node.status().state() == NodeState.READY
-          && node.description().level() >= firstLevel) {
+      } else if (node.status().state() == NodeState.READY) {
         return 0;
       }
     }

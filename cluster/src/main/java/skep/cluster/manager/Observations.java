@@ -18,7 +18,6 @@ import skep.core.orchestrator.ContainerOrders;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.VolumeReports;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
@@ -43,7 +42,6 @@ import skep.model.VolumeRound;
 /// - Only a task's own node may report on the task, and the task's observed state never moves back.
 /// - The texts and times in task statuses and node descriptions are bounded before they are stored,
 ///   whatever an agent sends.
-/// - During an upgrade, a field is stored only when the versions of all managers know it.
 /// - An instance serves one draft, and is not thread-safe.
 final class Observations {
   private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
@@ -145,7 +143,7 @@ final class Observations {
         reported.state(),
         Limits.shortened(reported.message(), Limits.TASK_TEXT_MAX),
         Limits.shortened(reported.err(), Limits.TASK_TEXT_MAX),
-        reported.containerStatus().map(this::storable),
+        reported.containerStatus().map(Observations::bounded),
         reported.portStatus(),
         reported
             .storedCause()
@@ -156,47 +154,27 @@ final class Observations {
     return time.isAfter(Instant.EPOCH) && time.isBefore(LATEST);
   }
 
-  /// Returns the container status with bounded texts and times, and without the fields that the
-  /// version of some manager does not know.
-  private ContainerStatus storable(ContainerStatus status) {
-    boolean hasNames = canStore(Feature.CONTAINER_NAMES);
-    var reported =
-        status
-            .withUnhealthy(
-                status
-                    .unhealthy()
-                    .map(check -> Limits.shortened(check, Limits.TASK_TEXT_MAX))
-                    .filter(_ -> canStore(Feature.UNHEALTHY_TASKS)))
-            .withManual(
-                status
-                    .manual()
-                    .filter(_ -> canStore(Feature.STOPPED_CONTAINERS))
-                    .map(it ->
-                        it.limited(
-                            isPlausibleTime(it.since()) ? it.since() : Instant.EPOCH,
-                            text -> Limits.shortened(text, Limits.TASK_TEXT_MAX))))
-            .withRestarts(
-                status
-                    .restarts()
-                    .filter(it -> it.times().stream().allMatch(Observations::isPlausibleTime))
-                    .filter(_ -> canStore(Feature.LOCAL_RESTARTS))
-                    .map(it -> it.withLastExit(publicExitText(it.lastExit()))))
-            .withNames(
-                hasNames ? status.name().map(Limits::shortened) : Optional.empty(),
-                hasNames ? status.takenName().map(Limits::shortened) : Optional.empty())
-            .withOomKills(
-                status
-                    .oomKills()
-                    .filter(kills -> isPlausibleTime(kills.last()))
-                    .filter(_ -> canStore(Feature.OOM_KILLS)))
-            .withProbe(
-                status
-                    .probe()
-                    .filter(probe -> ModelJson.bytes(probe).length <= Limits.TASK_TEXT_MAX)
-                    .filter(_ -> canStore(Feature.TASK_PROBES)));
-    return reported.image().isEmpty() || canStore(Feature.TASK_IMAGES)
-        ? reported
-        : ContainerStatus.of(reported.containerId(), reported.pid(), reported.exitCode());
+  /// Returns the container status with bounded texts and times.
+  private static ContainerStatus bounded(ContainerStatus status) {
+    return status
+        .withUnhealthy(
+            status.unhealthy().map(check -> Limits.shortened(check, Limits.TASK_TEXT_MAX)))
+        .withManual(
+            status
+                .manual()
+                .map(it ->
+                    it.limited(
+                        isPlausibleTime(it.since()) ? it.since() : Instant.EPOCH,
+                        text -> Limits.shortened(text, Limits.TASK_TEXT_MAX))))
+        .withRestarts(
+            status
+                .restarts()
+                .filter(it -> it.times().stream().allMatch(Observations::isPlausibleTime))
+                .map(it -> it.withLastExit(publicExitText(it.lastExit()))))
+        .withNames(status.name().map(Limits::shortened), status.takenName().map(Limits::shortened))
+        .withOomKills(status.oomKills().filter(kills -> isPlausibleTime(kills.last())))
+        .withProbe(
+            status.probe().filter(probe -> ModelJson.bytes(probe).length <= Limits.TASK_TEXT_MAX));
   }
 
   /// Returns the shortened text of a container's exit without the output of health checks and
@@ -262,37 +240,11 @@ final class Observations {
   }
 
   void description(String nodeId, NodeDescription reported) {
-    var description = bounded(storable(reported));
+    var description = bounded(reported);
     draft
         .state()
         .node(nodeId)
         .filter(node -> !node.description().equals(description))
         .ifPresent(node -> draft.put(node.withDescription(description).withUpdatedAt(now)));
-  }
-
-  /// Returns the description without the fields that the version of some manager does not know.
-  private NodeDescription storable(NodeDescription reported) {
-    return reported
-        .withFullDisk(canStore(Feature.FULL_DISKS) ? reported.fullDisk() : Optional.empty())
-        .withShortages(canStore(Feature.NODE_RESOURCES) ? reported.shortages() : List.of())
-        .withEngineOutage(
-            canStore(Feature.SILENT_ENGINES) ? reported.engineOutage() : Optional.empty())
-        .withDataPath(
-            reported
-                .dataPath()
-                .map(it -> canStore(Feature.NODE_SUBNETS) ? it : it.withoutSubnets()))
-        .withOutdatedManager(
-            canStore(Feature.OUTDATED_MANAGERS) ? reported.outdatedManager() : Optional.empty())
-        .withBootId(canStore(Feature.BOOT_IDS) ? reported.bootId() : Optional.empty())
-        .withHealthCheckSeconds(
-            canStore(Feature.BOOT_IDS) ? reported.healthCheckSeconds() : Optional.empty())
-        .withDevices(canStore(Feature.NODE_DEVICES) ? reported.devices() : List.of())
-        .withSkepVersion(
-            canStore(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());
-  }
-
-  /// Returns whether the versions of all managers know `feature`, so that its fields may be stored.
-  private boolean canStore(Feature feature) {
-    return draft.state().managersWithout(feature).isEmpty();
   }
 }

@@ -208,7 +208,7 @@ final class AddressKeeper {
         throw new ControlException(
             Kind.NOT_IN_SWARM,
             "the address is saved, but no leader has recorded it yet; this manager keeps trying",
-            "it needs a majority of managers, with a leader of this version: see `skep swarm status`");
+            "it needs a majority of managers: see `skep swarm status`");
       }
       member.parts().ifPresent(this::checkRecord);
       Thread.sleep(RECORD_POLL);

@@ -1,7 +1,6 @@
 package skep.cluster.session;
 
 import io.avaje.jsonb.Json;
-import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -186,7 +185,7 @@ public sealed interface AgentMessage {
   /// All named volumes of the node's engine; sent in each session and after each change.
   ///
   /// @param number rises within a session; a list that arrives again later is ignored
-  /// @param engineId see `NodeVolumes.engineId`; absent from earlier versions
+  /// @param engineId see `NodeVolumes.engineId`
   /// @param stored see [#rounds]
   @Json
   record Volumes(
@@ -343,10 +342,8 @@ public sealed interface AgentMessage {
   /// @param part from 1 to `parts`
   /// @param routes new or changed
   /// @param removed ports that are no longer published
-  /// @param http the same for HTTP routes; earlier versions of skep skip it and serve the ports
-  ///   alone
+  /// @param http the same for HTTP routes
   @Json
-  @RecordBuilder
   record IngressRoutes(
       @Json.Property("Version") long version,
       @Json.Property("Base") long base,
@@ -355,7 +352,7 @@ public sealed interface AgentMessage {
       @Json.Property("Routes") List<PortRoute> routes,
       @Json.Property("Removed") List<PublishedPort> removed,
       @Json.Property("Http") HttpChange http)
-      implements FromManager, IngressRoutesBuilder.With {
+      implements FromManager {
     public IngressRoutes {
       routes = List.copyOf(routes);
       removed = List.copyOf(removed);

@@ -9,7 +9,7 @@ import skep.model.SumJson;
 ///
 /// A new kind of message is sent only to nodes whose {@link skep.model.Feature} level includes it.
 /// If the receiver can ignore it, its name ends with {@link SumJson#OPTIONAL}; then it may be sent
-/// to every node of level 1 or higher.
+/// to every node.
 public final class SessionCodec {
   private static final Jsonb JSONB =
       ModelJson.builder()

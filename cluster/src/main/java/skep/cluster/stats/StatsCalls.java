@@ -29,7 +29,7 @@ public final class StatsCalls {
   }
 
   /// @param time by the clock of the manager that answers
-  /// @param addresses of the managers whose version stores frames
+  /// @param addresses of the managers
   /// @param nodes of the swarm
   @Json
   public record StatsReceivers(

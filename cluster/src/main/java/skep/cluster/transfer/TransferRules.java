@@ -73,7 +73,6 @@ public final class TransferRules {
                   .filter(listens)
                   .filter(node -> !node.id().equals(leader.id()))
                   .filter(node -> node.status().state() == NodeState.READY)
-                  .filter(node -> node.description().level() >= leader.description().level())
                   .toList();
           return relays.isEmpty() ? leader : relays.get(Math.floorMod(spread, relays.size()));
         });

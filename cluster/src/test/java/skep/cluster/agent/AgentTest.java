@@ -34,7 +34,6 @@ import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Epoch;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.OomKills;
@@ -191,7 +190,7 @@ class AgentTest extends AgentFixture {
     managers.down.add("m1:1");
     managers.cut();
     world.runFor(LONG);
-    agent.removedIn(Optional.of(drill), this::removedFromSwarm);
+    agent.removedIn(drill, this::removedFromSwarm);
     world.runFor(SOON);
 
     assertThat(managers.dialled).contains("m3:1");
@@ -566,11 +565,8 @@ class AgentTest extends AgentFixture {
     CauseChecks.checkProduced(status("t1"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void an_earlier_manager_gets_a_kill_only_as_text(boolean isEarlier) {
-    managers.level = Feature.KILLED_TASKS.level() - (isEarlier ? 1 : 0);
-    managers.cut();
+  @Test
+  void a_kill_is_reported_with_its_cause() {
     var task = Tasks.assigned("t1", "nginx:1").withStopTimeout(Optional.of(Duration.ofSeconds(1)));
     managers.assign(task);
     await(() -> isAt("t1", TaskState.RUNNING));
@@ -579,7 +575,7 @@ class AgentTest extends AgentFixture {
     await(() -> isAt("t1", TaskState.SHUTDOWN));
 
     assertThat(status("t1").message()).isEqualTo("killed: it did not stop within 1s");
-    assertThat(status("t1").storedCause().isEmpty()).isEqualTo(isEarlier);
+    assertThat(status("t1").storedCause()).isPresent();
   }
 
   @Test

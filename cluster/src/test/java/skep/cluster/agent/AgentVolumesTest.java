@@ -19,7 +19,6 @@ import skep.cluster.session.AgentMessage;
 import skep.core.volumes.RoundRules;
 import skep.model.ContainerSpec;
 import skep.model.Epoch;
-import skep.model.Feature;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -37,7 +36,6 @@ class AgentVolumesTest extends AgentFixture {
 
   @BeforeEach
   void start() {
-    managers.level = Feature.LEVEL;
     newAgent(Epoch.FIRST).start();
     settle();
   }
@@ -176,18 +174,6 @@ class AgentVolumesTest extends AgentFixture {
     setEngineUp(true);
     world.runFor(Duration.ofMinutes(5));
     assertThat(reports()).hasSize(2);
-  }
-
-  @Test
-  void an_older_manager_gets_no_list() {
-    managers.level = 1;
-    managers.received.clear();
-    managers.cut();
-    settle();
-    assign(task("t1"));
-
-    assertThat(phase("t1")).contains(Phase.RUNNING);
-    assertThat(reports()).isEmpty();
   }
 
   @Test

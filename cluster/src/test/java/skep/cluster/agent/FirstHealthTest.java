@@ -23,7 +23,6 @@ import skep.core.reconcile.CauseChecks;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Epoch;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -40,7 +39,6 @@ class FirstHealthTest extends AgentFixture {
   @BeforeEach
   void start() {
     engine.recordCheck(ID, Health.STARTING, "");
-    managers.level = Feature.LEVEL;
     startAgent();
   }
 

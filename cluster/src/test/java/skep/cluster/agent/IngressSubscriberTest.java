@@ -198,7 +198,7 @@ class IngressSubscriberTest {
   }
 
   @Test
-  void the_rules_stay_while_an_older_leader_does_not_know_all_addresses() {
+  void the_rules_stay_while_the_leader_knows_no_addresses() {
     var nodes = new TreeSet<>(List.of("192.0.2.1"));
     var more = new TreeSet<>(List.of(PublishedPort.tcp(32768), PublishedPort.tcp(32769)));
     clerk.taskPorts(new TreeSet<>(List.of(PublishedPort.tcp(32768))));

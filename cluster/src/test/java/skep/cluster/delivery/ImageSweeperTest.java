@@ -18,7 +18,6 @@ import skep.cluster.delivery.PulledImages.Pull;
 import skep.cluster.delivery.PulledImages.PulledImage;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.model.ImageSync.ImageOrders;
-import skep.model.ModelJson;
 
 class ImageSweeperTest {
   @AutoClose
@@ -83,12 +82,5 @@ class ImageSweeperTest {
     assertThat(sweeper.unneeded(images, orders, false, 1)).containsExactly("retained", "unnamed");
     now = now.plus(Duration.ofDays(30));
     assertThat(sweeper.unneeded(images, orders, false, 0)).containsExactly("unnamed");
-  }
-
-  @Test
-  void a_leader_of_an_earlier_release_leaves_no_image_merely_retained() throws IOException {
-    var orders = ModelJson.read(ImageOrders.class, "{\"Unnamed\": [], \"Unknown-Field\": [1]}");
-
-    assertThat(sweeper.unneeded(pulled("old"), orders, true, 1)).isEmpty();
   }
 }

@@ -17,7 +17,6 @@ import skep.cluster.session.SessionLink;
 import skep.cluster.sim.SimScheduler;
 import skep.core.overlay.table.PathPing;
 import skep.core.reconcile.World;
-import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Node.NodeState;
 
@@ -36,14 +35,14 @@ class BlockedPathsTest {
     cluster.service(World.in("app", "web", 3)).run();
     network = cluster.state().all(Network.KIND).firstKey();
     publisher.restart(cluster.state());
-    NODES.forEach(node -> connect(node, Feature.LEVEL));
+    NODES.forEach(this::connect);
   }
 
   private static boolean hasN3(String from, String to) {
     return from.equals("n3") || to.equals("n3");
   }
 
-  private void connect(String node, int level) {
+  private void connect(String node) {
     var _ =
         new FakeLink(
             node,
@@ -51,7 +50,7 @@ class BlockedPathsTest {
             new SessionLink.SessionHandler() {
               @Override
               public void opened(SessionLink opened) {
-                publisher.opened(opened, level, cluster.state());
+                publisher.opened(opened, cluster.state());
               }
 
               @Override
@@ -145,20 +144,13 @@ class BlockedPathsTest {
     publisher.nodes.remove("n3");
     assertThat(rounds(30, BlockedPathsTest::hasN3)).isEmpty();
 
-    connect("n3", Feature.LEVEL);
+    connect("n3");
     assertThat(rounds(3, BlockedPathsTest::hasN3)).isEmpty();
   }
 
   @Test
   void a_node_without_its_engine_raises_no_alarm() {
     cluster.nodeState("n3", NodeState.DOWN);
-
-    assertThat(rounds(30, BlockedPathsTest::hasN3)).isEmpty();
-  }
-
-  @Test
-  void an_older_node_raises_no_alarm() {
-    connect("n3", Feature.PATH_PROBES.level() - 1);
 
     assertThat(rounds(30, BlockedPathsTest::hasN3)).isEmpty();
   }

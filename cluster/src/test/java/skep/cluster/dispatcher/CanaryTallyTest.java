@@ -60,21 +60,14 @@ final class CanaryTallyTest {
   }
 
   @Test
-  void a_visitor_counts_once_and_each_request_through_an_earlier_version_is_one() {
+  void a_visitor_that_several_nodes_and_routes_name_counts_once() {
     var client = new FailedVisitor(7, true, 10);
-    var earlier =
-        new CanaryReport(
-            web.id(),
-            web.specVersion(),
-            new CanaryCounts(5, 1, 45, 2, Optional.empty()),
-            List.of(),
-            0);
 
     take("n1", world.now(), report(9, client), report(9, client));
-    take("n2", world.now(), report(9, client), earlier);
+    take("n2", world.now(), report(9, client));
 
     assertThat(sum(world.now()).report().counts().visitors())
-        .contains(new VisitorCounts(32, 2, 2, 40));
+        .contains(new VisitorCounts(27, 1, 0, 10));
   }
 
   @Test

@@ -50,29 +50,22 @@ class DispatcherEpochTest {
   }
 
   private static Hello hello() {
-    return new Hello(StoredObjects.node("n1", NodeRole.WORKER).description());
+    return new Hello(
+        StoredObjects.node("n1", NodeRole.WORKER).description().withLevel(Feature.LEVEL));
   }
 
   @Test
   void its_first_message_is_its_epoch() {
-    assertThat(receivedAfter(hello()))
+    assertThat(receivedAfter(new AgentEpoch(SECOND), hello()))
         .startsWith(new ManagerEpoch(SECOND))
         .anyMatch(Welcome.class::isInstance);
   }
 
   @Test
-  void an_agent_of_this_or_an_earlier_epoch_is_welcome() {
-    assertThat(receivedAfter(new AgentEpoch(SECOND), hello())).anyMatch(Welcome.class::isInstance);
-    assertThat(receivedAfter(new AgentEpoch(new Epoch(1, "")), hello()))
-        .anyMatch(Welcome.class::isInstance);
-  }
-
-  @Test
   void an_agent_that_may_stay_with_its_side_is_welcome_once_it_names_this_epoch() {
-    var hello = new Hello(hello().description().withLevel(Feature.LEVEL));
-
-    assertThat(receivedAfter(hello)).isEmpty();
-    assertThat(receivedAfter(new AgentEpoch(SECOND), hello)).anyMatch(Welcome.class::isInstance);
+    assertThat(receivedAfter(hello())).isEmpty();
+    assertThat(receivedAfter(new AgentEpoch(new Epoch(1, "")), hello())).isEmpty();
+    assertThat(receivedAfter(new AgentEpoch(SECOND), hello())).anyMatch(Welcome.class::isInstance);
   }
 
   @Test

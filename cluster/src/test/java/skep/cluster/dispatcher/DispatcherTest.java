@@ -10,8 +10,6 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.manager.FakeStore;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.session.AgentMessage;
@@ -229,7 +227,7 @@ class DispatcherTest {
             new Welcome(Duration.ofSeconds(1), List.of("m1:2377", "m2:2377"), Feature.LEVEL, ""));
     assertThat(received)
         .filteredOn(Assignments.class::isInstance)
-        .singleElement()
+        .first()
         .isInstanceOfSatisfying(
             Assignments.class,
             all -> {
@@ -666,14 +664,12 @@ class DispatcherTest {
     put(task.withStatus(TaskStatus.of(StoredObjects.T, TaskState.ASSIGNED, "")));
     lead();
 
-    assertThat(logins(greeted("n1", 0))).containsExactly(login.registryAuth());
-    assertThat(logins(greeted("m1", Feature.LEVEL))).isEmpty();
+    assertThat(logins(greeted("n1"))).containsExactly(login.registryAuth());
+    assertThat(logins(greeted("m1"))).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"45, false", "46, true"})
-  void the_stored_login_follows_a_service_s_own_only_for_a_node_that_tries_both(
-      int level, boolean triesBoth) {
+  @Test
+  void the_stored_login_follows_a_service_s_own() {
     var stored = new RegistryLogin("docker.io", Version.NONE, StoredObjects.T, "me", "hush");
     var own = new RegistryLogin("docker.io", Version.NONE, StoredObjects.T, "ci", "token");
     var task = StoredObjects.task("t1", "n1");
@@ -684,8 +680,8 @@ class DispatcherTest {
             .withStatus(TaskStatus.of(StoredObjects.T, TaskState.ASSIGNED, "")));
     lead();
 
-    assertThat(logins(greeted("n1", level)))
-        .containsExactly(own.registryAuth() + (triesBoth ? "," + stored.registryAuth() : ""));
+    assertThat(logins(greeted("n1")))
+        .containsExactly(own.registryAuth() + "," + stored.registryAuth());
   }
 
   private static List<String> logins(List<AgentMessage> received) {
@@ -718,10 +714,9 @@ class DispatcherTest {
     var file = new AgentMessage.FileData("v1", data);
 
     for (var other : List.of("m1", "m2")) {
-      assertThat(greeted(other, Feature.LEVEL)).doesNotContain(file);
+      assertThat(greeted(other)).doesNotContain(file);
     }
-    assertThat(greeted("n1", 0)).as("an earlier version of skep").doesNotContain(file);
-    var received = greeted("n1", Feature.LEVEL);
+    var received = greeted("n1");
     assertThat(received)
         .filteredOn(message -> message.equals(file) || message instanceof Assignments)
         .first()
@@ -730,12 +725,12 @@ class DispatcherTest {
     assertThat(file.toString()).doesNotContain("aGk=");
 
     put(using.withStatus(TaskStatus.of(StoredObjects.T, TaskState.RUNNING, "")));
-    assertThat(greeted("n1", Feature.LEVEL)).as("it has a container").doesNotContain(file);
+    assertThat(greeted("n1")).as("it has a container").doesNotContain(file);
   }
 
-  private List<AgentMessage> greeted(String nodeId, int level) {
+  private List<AgentMessage> greeted(String nodeId) {
     var link = link(nodeId);
-    link.say(new Hello(hello(nodeId).description().withLevel(level)));
+    link.say(new Hello(hello(nodeId).description().withLevel(Feature.LEVEL)));
     settle();
     return link.received();
   }

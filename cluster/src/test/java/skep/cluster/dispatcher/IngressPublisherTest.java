@@ -127,9 +127,6 @@ class IngressPublisherTest {
     settle();
     assertThat(link.addresses().getLast()).contains("192.0.2.1", "10.0.0.1");
 
-    // Earlier versions do not know the message.
-    assertThat(joined("n2").addresses()).isEmpty();
-
     var labelled = node("n2");
     var labels = new TreeMap<>(Map.of("skep.address", "203.0.113.9, fd00::9"));
     put(
@@ -227,52 +224,9 @@ class IngressPublisherTest {
   }
 
   @Test
-  void an_earlier_version_is_told_to_close_a_port_that_moves_to_the_loopback() {
-    var current = new FakeLink("n1", loop, dispatcher);
-    current.say(new Hello(described("192.0.2.1/24")));
-    var earlier = joined("n2");
-    var ports = List.of(PORT.withHostIps(List.of("127.0.0.1")));
-    var endpoint = new EndpointSpec("vip", ports);
-
-    put(
-        web(2)
-            .withSpec(web(2).spec().withEndpointSpec(endpoint))
-            .withEndpoint(Optional.of(new Endpoint(endpoint, ports))));
-
-    assertThat(current.tables().getLast().routes().getFirst().options().hostIps())
-        .containsExactly("127.0.0.1");
-    var change = earlier.tables().getLast();
-    assertThat(change.routes()).isEmpty();
-    assertThat(change.removed()).hasToString("[8080/tcp]");
-    assertThat(joined("n2").tables().getLast().routes()).isEmpty();
-  }
-
-  @Test
-  void a_node_that_would_listen_on_both_families_is_told_to_close_the_port() {
+  void a_route_is_closed_until_its_middleware_exists() {
     var current = new FakeLink("n1", loop, dispatcher);
     current.say(new Hello(described()));
-    var earlier = new FakeLink("n2", loop, dispatcher);
-    earlier.say(new Hello(described().withLevel(44)));
-    var loopback = PORT.withPublishedPort(9090).withHostIps(List.of("127.0.0.1"));
-    var ports = List.of(PORT.withHostIps(List.of("::")), loopback);
-    var endpoint = new EndpointSpec("vip", ports);
-
-    put(
-        web(2)
-            .withSpec(web(2).spec().withEndpointSpec(endpoint))
-            .withEndpoint(Optional.of(new Endpoint(endpoint, ports))));
-
-    assertThat(current.tables().getLast().routes()).hasSize(2);
-    var change = earlier.tables().getLast();
-    assertThat(change.routes()).hasSize(1);
-    assertThat(change.removed()).hasToString("[8080/tcp]");
-  }
-
-  @Test
-  void a_node_that_would_ignore_a_guard_gets_the_route_closed() {
-    var current = new FakeLink("n1", loop, dispatcher);
-    current.say(new Hello(described()));
-    var old = joined("n2");
     var labels =
         Map.of(
             "traefik.http.routers.r.rule", "Host(`a.test`)",
@@ -291,16 +245,12 @@ class IngressPublisherTest {
     var guarded = lastHttp(current).routes().getFirst().spec();
     assertThat(guarded.closed()).isEmpty();
     assertThat(guarded.guards().allowLists()).hasSize(1);
-    assertThat(lastHttp(old).routes().getFirst().spec().closed()).contains("newer version");
-    assertThat(lastHttp(joined("n2")).routes().getFirst().spec().closed())
-        .contains("newer version");
   }
 
   @Test
-  void a_page_is_sent_once_and_a_node_that_would_ignore_maintenance_gets_the_route_closed() {
+  void a_page_is_sent_once_and_again_when_it_changes() {
     var current = new FakeLink("n1", loop, dispatcher);
     current.say(new Hello(described()));
-    var old = joined("n2");
     var stack = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
     var labels = new TreeMap<>(stack);
     labels.putAll(Map.of("skep.route.a.test", "80/http", "skep.page.503", "page"));
@@ -309,7 +259,6 @@ class IngressPublisherTest {
     put(config);
     put(web(2).withSpec(web(2).spec().withLabels(labels)));
     assertThat(lastHttp(current).pages()).isEqualTo(Map.of("c1", "b25l"));
-    assertThat(lastHttp(old).pages()).isEmpty();
 
     var spec = new MaintenanceSpec("soon", List.of(), Duration.ofMinutes(1));
     var now = StoredObjects.T;
@@ -317,9 +266,6 @@ class IngressPublisherTest {
     var change = lastHttp(current);
     assertThat(change.routes().getFirst().maintenance()).contains(spec);
     assertThat(change.pages()).isEmpty();
-    var closed = lastHttp(old).routes().getFirst();
-    assertThat(closed.maintenance()).isEmpty();
-    assertThat(closed.spec().closed()).contains("maintenance");
 
     put(config.withSpec(file.withData("dHdv"), "v2", now));
     assertThat(lastHttp(current).pages()).isEqualTo(Map.of("v2", "dHdv"));
@@ -369,9 +315,11 @@ class IngressPublisherTest {
     put(store.state().task(id).orElseThrow().withDesiredState(TaskState.SHUTDOWN));
   }
 
+  /// Connects a node, which confirms every overlay table.
   private FakeLink joined(String nodeId) {
     var link = new FakeLink(nodeId, loop, dispatcher);
-    link.say(new Hello(StoredObjects.node(nodeId, NodeRole.WORKER).description()));
+    link.say(new Hello(described()));
+    link.say(new OverlayServed(Long.MAX_VALUE, new TreeMap<>()));
     settle();
     return link;
   }
@@ -489,17 +437,6 @@ class IngressPublisherTest {
             .withSpecVersion(service.specVersion()));
   }
 
-  /// Connects a node of the current feature level, which confirms the current ingress table and
-  /// every overlay table.
-  private FakeLink current(String nodeId) {
-    var link = new FakeLink(nodeId, loop, dispatcher);
-    link.say(new Hello(described()));
-    link.say(new OverlayServed(Long.MAX_VALUE, new TreeMap<>()));
-    settle();
-    serves(link);
-    return link;
-  }
-
   /// Confirms the last table, and returns the tasks that it offers for missing files.
   private List<String> servesVersions(FakeLink link, String... awaited) {
     var table = link.tables().getLast();
@@ -524,8 +461,8 @@ class IngressPublisherTest {
 
   @Test
   void the_last_task_of_a_version_lingers_and_then_drains_its_requests_for_files() {
-    var one = current("n1");
-    var other = current("n2");
+    var one = serving("n1");
+    var other = serving("n2");
     replaceBoth(one, other);
     assertThat(servesVersions(one)).containsExactly("t1", "new1", "new2");
     runWithHeartbeats(2, one, other);
@@ -546,8 +483,8 @@ class IngressPublisherTest {
 
   @Test
   void a_task_lingers_from_the_end_of_its_last_page() {
-    var one = current("n1");
-    var other = current("n2");
+    var one = serving("n1");
+    var other = serving("n2");
     replaceBoth(one, other);
     serves(one);
     long version = serves(other, "t1");
@@ -562,8 +499,8 @@ class IngressPublisherTest {
 
   @Test
   void an_endless_response_keeps_a_lingering_task_no_longer_than_others() {
-    var one = current("n1");
-    var other = current("n2");
+    var one = serving("n1");
+    var other = serving("n2");
     replaceBoth(one, other);
     serves(one, "t1");
     serves(other);
@@ -576,8 +513,8 @@ class IngressPublisherTest {
 
   @Test
   void a_task_stops_lingering_when_its_successor_has_to_stop() {
-    var one = current("n1");
-    var other = current("n2");
+    var one = serving("n1");
+    var other = serving("n2");
     replaceBoth(one, other);
 
     stop("new1");
@@ -590,8 +527,8 @@ class IngressPublisherTest {
 
   @Test
   void a_task_that_was_told_to_stop_does_not_return_with_the_last_task_of_its_version() {
-    var one = current("n1");
-    var other = current("n2");
+    var one = serving("n1");
+    var other = serving("n2");
     deployNewVersion();
     replace(1);
     serves(one);
@@ -602,18 +539,6 @@ class IngressPublisherTest {
     replace(2);
 
     assertThat(servesVersions(one)).containsExactly("t2", "new1", "new2");
-  }
-
-  @Test
-  void an_older_node_gets_no_versions() {
-    var one = current("n1");
-    var old = serving("n2");
-
-    deployNewVersion();
-    replace(1);
-
-    assertThat(servesVersions(one)).containsExactly("t2", "new1");
-    assertThat(servesVersions(old)).isEmpty();
   }
 
   @Test

@@ -42,7 +42,7 @@ final class OverlayPublisherBenchmark {
     world.onCommit(publisher::applied);
     publisher.restart(world.state());
     var nodes = world.state().nodes().keySet().stream().map(NodeSide::new).toList();
-    nodes.forEach(node -> publisher.opened(node, 1, world.state()));
+    nodes.forEach(node -> publisher.opened(node, world.state()));
 
     var millis = new ArrayList<Double>();
     for (int i = 0; i < CHANGES; i++) {

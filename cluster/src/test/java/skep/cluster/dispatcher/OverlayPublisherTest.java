@@ -27,7 +27,7 @@ class OverlayPublisherTest {
     publisher.restart(cluster.state());
   }
 
-  private FakeLink joined(String nodeId, int level) {
+  private FakeLink joined(String nodeId) {
     var link =
         new FakeLink(
             nodeId,
@@ -35,7 +35,7 @@ class OverlayPublisherTest {
             new SessionLink.SessionHandler() {
               @Override
               public void opened(SessionLink opened) {
-                publisher.opened(opened, level, cluster.state());
+                publisher.opened(opened, cluster.state());
               }
 
               @Override
@@ -59,9 +59,8 @@ class OverlayPublisherTest {
 
   @Test
   void a_node_is_sent_its_own_networks_and_then_what_changes_in_them() {
-    var member = joined("n1", 1);
-    var other = joined("n2", 1);
-    var old = joined("n3", 0);
+    var member = joined("n1");
+    var other = joined("n2");
     assertThat(sentTo(member).getFirst().change().networks()).hasSize(1);
     assertThat(sentTo(other).getFirst().change().isEmpty()).isTrue();
 
@@ -72,13 +71,12 @@ class OverlayPublisherTest {
     assertThat(change.networks().getFirst().settings()).isEmpty();
     assertThat(change.networks().getFirst().services().getFirst().name()).isEqualTo("shop");
     assertThat(other.received()).isEmpty();
-    assertThat(old.received()).isEmpty();
   }
 
   @Test
   void a_node_serves_the_newest_table_once_it_has_what_concerns_it() {
-    joined("n1", 1);
-    joined("n2", 1);
+    joined("n1");
+    joined("n2");
     for (var node : List.of("n1", "n2")) {
       publisher.served(
           node, new OverlayServed(publisher.version(cluster.state()), new TreeMap<>()));
@@ -97,7 +95,7 @@ class OverlayPublisherTest {
 
   @Test
   void what_a_node_reports_of_its_networks_is_kept_until_its_next_report() {
-    joined("n1", 1);
+    joined("n1");
     var app = cluster.state().all(Network.KIND).firstKey();
     var problems =
         new TreeMap<>(Map.of("", "nft is missing", app, "no bridge", "gone", "no route"));

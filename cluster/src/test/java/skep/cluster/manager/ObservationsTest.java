@@ -69,48 +69,18 @@ class ObservationsTest {
   }
 
   @Test
-  void a_node_s_version_of_skep_is_stored_once_all_managers_know_the_field() {
-    var reported = NodeDescription.ofLevel(Feature.LEVEL).withSkepVersion(Optional.of("0.5.0"));
+  void a_description_is_stored_whole_whatever_level_is_stored_for_a_manager() {
+    var reported =
+        NodeDescription.ofLevel(Feature.LEVEL)
+            .withSkepVersion(Optional.of("0.11.0"))
+            .withBootId(Optional.of("b"))
+            .withHealthCheckSeconds(Optional.of(15))
+            .withFullDisk(Optional.of("/data"))
+            .withShortages(List.of(ResourceKind.INODES.use("/data", 9, 9)));
     draft.put(StoredObjects.node("n1", NodeRole.WORKER));
-    draft.put(StoredObjects.node("m1", NodeRole.MANAGER));
-    observations.description("m1", NodeDescription.ofLevel(43));
+    draft.put(
+        StoredObjects.node("m1", NodeRole.MANAGER).withDescription(NodeDescription.ofLevel(0)));
 
-    observations.description("n1", reported);
-    assertThat(draft.state().node("n1").orElseThrow().description().skepVersion()).isEmpty();
-
-    observations.description("m1", NodeDescription.ofLevel(Feature.LEVEL));
-    observations.description("n1", reported);
-    assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(reported);
-  }
-
-  @Test
-  void the_boot_id_and_health_checks_are_stored_once_all_managers_know_them() {
-    var plain = NodeDescription.ofLevel(Feature.LEVEL);
-    var reported = plain.withBootId(Optional.of("b")).withHealthCheckSeconds(Optional.of(15));
-    draft.put(StoredObjects.node("n1", NodeRole.WORKER));
-    draft.put(StoredObjects.node("m1", NodeRole.MANAGER));
-    observations.description("m1", NodeDescription.ofLevel(Feature.BOOT_IDS.level() - 1));
-
-    observations.description("n1", reported);
-    assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(plain);
-
-    observations.description("m1", plain);
-    observations.description("n1", reported);
-    assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(reported);
-  }
-
-  @Test
-  void while_a_manager_is_older_a_disk_without_inodes_is_stored_only_as_full() {
-    var full = NodeDescription.ofLevel(Feature.LEVEL).withFullDisk(Optional.of("/data"));
-    var reported = full.withShortages(List.of(ResourceKind.INODES.use("/data", 9, 9)));
-    draft.put(StoredObjects.node("n1", NodeRole.WORKER));
-    draft.put(StoredObjects.node("m1", NodeRole.MANAGER));
-    observations.description("m1", NodeDescription.ofLevel(44));
-
-    observations.description("n1", reported);
-    assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(full);
-
-    observations.description("m1", NodeDescription.ofLevel(Feature.LEVEL));
     observations.description("n1", reported);
     assertThat(draft.state().node("n1").orElseThrow().description()).isEqualTo(reported);
   }

@@ -113,7 +113,8 @@ final class Exchange {
     this.cookie = route.cookie();
     var stickyTo = cookie.isEmpty() ? "" : request.cookie(cookie);
     if (stickyTo.isEmpty() && !cookie.isEmpty()) {
-      stickyTo = request.cookie(spec.cookie()); // the name that nodes below level 48 set
+      // Browsers may still have the cookie under the name that releases before 0.9.0 gave it.
+      stickyTo = request.cookie(spec.cookie());
     }
     this.draw =
         route.trial().isActive()

@@ -6,7 +6,7 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.model.ClusterObject.Version;
 import skep.model.Fields;
 
-/// The tasks of a new version that get a share of a route's requests. Older nodes ignore it.
+/// The tasks of a new version that get a share of a route's requests.
 ///
 /// @param specVersion of the service; counts begin again with each
 /// @param backends at least one

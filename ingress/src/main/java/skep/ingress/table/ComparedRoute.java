@@ -6,7 +6,7 @@ import skep.model.ClusterObject.Version;
 import skep.model.Fields;
 
 /// Names the tasks of a new version among a route's backends, so that their requests are compared
-/// with those of the others. Older nodes ignore it.
+/// with those of the others.
 ///
 /// @param specVersion of the service; counts begin again with each
 /// @param followsVisitors whether a browser stays on one version

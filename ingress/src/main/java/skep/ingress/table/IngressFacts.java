@@ -77,7 +77,7 @@ public record IngressFacts(
   /// @param answers number of responses by the first digit of their status, from 1 to 5
   /// @param unanswered requests that no task answered, or whose response it cut
   /// @param times number of responses that began within each of {@link #LIMITS_MILLIS}, and later
-  /// @param totalMicros sum of these times; absent from nodes with an older version
+  /// @param totalMicros sum of these times; absent in [#none]
   /// @param spell of errors until now; only in the first report of a session
   /// @param abandoned requests whose clients left after waiting in vain. They are no errors,
   ///   because they may be long polls

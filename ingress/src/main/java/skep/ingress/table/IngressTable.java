@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.model.ClientAddress;
-import skep.model.Feature;
 import skep.model.Fields;
 import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.PortConfig;
@@ -80,7 +79,7 @@ public record IngressTable(
   /// @param targetPort inside the containers
   /// @param backends tasks that are running, healthy and should stay, in order of task id
   /// @param holdMillis how long a connection may wait for a task, while skep itself replaces or
-  ///   moves the service's tasks; 0: it fails at once. Older nodes ignore it
+  ///   moves the service's tasks; 0: it fails at once
   @Json
   @RecordBuilder
   public record PortRoute(
@@ -151,19 +150,6 @@ public record IngressTable(
       return ids;
     }
 
-    /// See {@link RouteSpec#forLevel}. A node that would ignore maintenance gets the route closed.
-    public HttpRoute forLevel(int level) {
-      boolean isOld = level < Feature.MAINTENANCE.level();
-      var known = isOld && maintenance.isPresent() ? spec.withClosed("it is in maintenance") : spec;
-      return with()
-          .spec(known.forLevel(level))
-          .maintenance(maintenance.filter(_ -> !isOld))
-          .pages(isOld ? Fields.map(null) : pages)
-          .compared(compared.filter(_ -> level >= Feature.TRIALS.level()))
-          .versions(level < Feature.MISSING_FILES.level() ? List.of() : versions)
-          .build();
-    }
-
     /// Returns this route after removing from [#versions] the tasks whose ids match `isExcluded`.
     public HttpRoute withoutInVersions(Predicate<String> isExcluded) {
       var rest = versions.stream().map(version -> version.without(isExcluded)).toList();
@@ -196,8 +182,7 @@ public record IngressTable(
   /// @param plain for HTTP
   /// @param tls for HTTPS
   /// @param proxies that are trusted on them
-  /// @param drained ids of the nodes that tell load balancers to send no clients; older nodes
-  ///   ignore it
+  /// @param drained ids of the nodes that tell load balancers to send no clients
   @Json
   public record HttpPorts(
       @Json.Property("Plain") int plain,
@@ -261,15 +246,6 @@ public record IngressTable(
     public HttpChange(HttpPorts ports, List<HttpRoute> routes, List<Match> removed) {
       this(ports, routes, removed, Fields.map(null));
     }
-
-    /// The change for a node with this feature level; see {@link RouteSpec#forLevel}.
-    public HttpChange forLevel(int level) {
-      return new HttpChange(
-          ports,
-          routes.stream().map(route -> route.forLevel(level)).toList(),
-          removed,
-          level < Feature.MAINTENANCE.level() ? Fields.map(null) : pages);
-    }
   }
 
   /// Options of a published port.
@@ -279,8 +255,7 @@ public record IngressTable(
   /// @param isAccelerated whether the kernel (nftables) may forward connections without the proxy
   /// @param hostIps the only addresses on which a node opens the port, as in {@link PortConfig}
   /// @param isDatabase whether the port is a database port that nobody has declared public
-  /// @param isLeftClosed whether nodes leave the port closed in the host's firewall; older nodes
-  ///   ignore this
+  /// @param isLeftClosed whether nodes leave the port closed in the host's firewall
   @Json
   public record RouteOptions(
       @Json.Property("ProxyProtocol") boolean isProxyProtocol,
@@ -295,11 +270,6 @@ public record IngressTable(
 
     public RouteOptions {
       hostIps = Fields.list(hostIps);
-    }
-
-    /// What a node must know to open the port on no other addresses.
-    public Feature feature() {
-      return PortConfig.featureOf(hostIps);
     }
   }
 

@@ -178,8 +178,7 @@ final class RaftNode implements Entrances, Entrances.Entrance {
           var _ =
               exchange(address, this::reaches, it -> CompletableFuture.completedFuture(it.epoch()))
                   .thenAccept(epoch ->
-                      own.removedIn(
-                          Optional.of(epoch), () -> own.leave(new Messages()::removedFromSwarm)));
+                      own.removedIn(epoch, () -> own.leave(new Messages()::removedFromSwarm)));
           return CompletableFuture.failedFuture(new IOException("the certificate was refused"));
         };
     agentLoop = loop;

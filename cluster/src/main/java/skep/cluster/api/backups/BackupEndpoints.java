@@ -166,8 +166,7 @@ public final class BackupEndpoints {
     var node = Lookup.connectedNode(state, given.node());
     String access;
     try {
-      var sources = new BackupSources(new VolumeFacts(state));
-      sources.able(node.id(), node.name());
+      new BackupSources(new VolumeFacts(state)).able(node.id(), node.name());
       var model = given.load().map(load -> new RestoreModels(state).of(load, node.id()));
       access = ModelJson.write(RepositorySecrets.access(state, repository, model));
     } catch (BackupObstacle e) {

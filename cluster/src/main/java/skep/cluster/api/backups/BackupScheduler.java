@@ -13,7 +13,6 @@ import skep.client.ApiException.ErrorBody;
 import skep.client.BackupCalls;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
-import skep.client.BackupCalls.ScratchModel;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
@@ -29,7 +28,6 @@ import skep.core.volumes.RetentionGuard;
 import skep.core.volumes.VerifyRuns;
 import skep.core.volumes.VolumeFacts;
 import skep.model.Cluster;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
@@ -115,7 +113,7 @@ public final class BackupScheduler {
               backup.id(),
               run,
               RepositorySecrets.access(
-                  state, run.plan().repository(), model(state, backup.id(), run)),
+                  state, run.plan().repository(), new RestoreModels(state).of(backup.id(), run)),
               state.cluster().map(Cluster::id).orElseThrow(),
               BackupRuns.mayCreateRepository(backup, run),
               RetentionGuard.forOrder(new VolumeFacts(state), backup),
@@ -134,15 +132,6 @@ public final class BackupScheduler {
             // A node that stays away goes Down, which ends the run.
             .exceptionally(_ -> Optional.empty())
             .thenAccept(progress -> loop.execute(() -> record(backup.id(), run, progress)));
-  }
-
-  /// Returns the model for the scratch container of a verification. A node of an older version gets
-  /// no model, because it copies the settings from one of the service's containers.
-  private static Optional<ScratchModel> model(ClusterState state, String volume, BackupRun run) {
-    return state
-        .node(run.source().nodeId())
-        .filter(node -> node.description().level() >= Feature.BACKUP_METHODS.level())
-        .flatMap(_ -> new RestoreModels(state).of(volume, run));
   }
 
   private static BackupProgress progress(BackupRun run, ApiResponse response) {

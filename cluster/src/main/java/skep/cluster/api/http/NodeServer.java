@@ -8,8 +8,6 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
-import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpHeaderValue;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.io.ssl.SslHandshakeListener;
@@ -17,11 +15,9 @@ import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
-import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.websocket.server.ServerWebSocketContainer;
 import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
@@ -75,7 +71,6 @@ public final class NodeServer implements AutoCloseable {
     server.setHandler(
         new Handler.Sequence(
             new HostGate(routes.admission(), responder),
-            new OutdatedCertificates(routes.roles()),
             new AdmissionHandler(routes.admission(), routes.roles(), responder),
             new GroupHandler(routes.group(), routes.roles(), responder),
             new ReverseCallHandler(routes.reverseCalls(), routes.roles()::isMember, responder),
@@ -147,25 +142,6 @@ public final class NodeServer implements AutoCloseable {
   public void close() {
     responder.close();
     JettyServers.stop(server);
-  }
-
-  /// Ends a connection after an API response if its certificate is for the node's former role.
-  /// Daemons up to feature level 18 would reuse it for as long as it is open.
-  private static final class OutdatedCertificates extends Handler.Abstract {
-    private final PeerRoles roles;
-
-    OutdatedCertificates(PeerRoles roles) {
-      this.roles = roles;
-    }
-
-    @Override
-    public boolean handle(Request request, Response response, Callback callback) {
-      if (Request.getPathInContext(request).startsWith(API)
-          && ResponseHandler.peer(request).filter(roles::isOutdated).isPresent()) {
-        response.getHeaders().put(HttpHeader.CONNECTION, HttpHeaderValue.CLOSE);
-      }
-      return false;
-    }
   }
 
   /// Reports the connections of the swarm port to an {@link UnauthenticatedLimit}.

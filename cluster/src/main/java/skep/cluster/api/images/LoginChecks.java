@@ -14,7 +14,6 @@ import skep.cluster.engine.RegistryLimits;
 import skep.core.images.LoginNeed;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.view.ProblemKind;
 
 /// Has the leader's Engine ask registries whether they still accept logins, and stores the result.
@@ -31,11 +30,6 @@ public record LoginChecks(ManagerAccess manager, Duration timeout) {
 
   /// @param unchecked those whose registry was away, slow or limiting its rate
   record CheckResult(boolean isChanged, List<LoginNeed> unchecked) {}
-
-  /// None while a manager could not store the result.
-  static List<LoginNeed> needs(ClusterState state) {
-    return state.managersWithout(Feature.LOGIN_CHECKS).isEmpty() ? LoginNeed.all(state) : List.of();
-  }
 
   CompletableFuture<CheckResult> check(List<LoginNeed> needs, String requestId) {
     var replies = needs.stream().map(need -> isRefused(need, 0)).toList();

@@ -57,7 +57,7 @@ public final class LoginScheduler {
   }
 
   private void checkDue() {
-    var needs = LoginChecks.needs(manager.state());
+    var needs = LoginNeed.all(manager.state());
     checks.keySet().retainAll(needs.stream().map(LoginNeed::key).toList());
     var due = needs.stream().filter(this::isDue).limit(NEEDS_PER_TICK).toList();
     if (due.isEmpty()) {

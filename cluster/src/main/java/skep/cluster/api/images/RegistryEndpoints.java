@@ -76,7 +76,7 @@ public final class RegistryEndpoints {
 
   private static CompletableFuture<ApiResponse> checkAll(ManagerAccess manager, Call call) {
     return new LoginChecks(manager, CHECK_TIMEOUT)
-        .check(LoginChecks.needs(manager.state()), call.identified().requestId())
+        .check(LoginNeed.all(manager.state()), call.identified().requestId())
         .thenApply(result -> {
           var unchecked = result.unchecked().stream().map(LoginNeed::registry).distinct();
           return ApiResponse.json(200, new CheckedLogins(result.isChanged(), unchecked.toList()));

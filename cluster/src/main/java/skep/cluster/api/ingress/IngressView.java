@@ -84,13 +84,6 @@ public record IngressView(ClusterState state, IngressFacts facts) {
             .flatMap(report -> report.faults().stream())
             .filter(found -> found.port().equals(port))
             .findFirst();
-    var feature = route.options().feature();
-    if (node.description().level() < feature.level()) {
-      fault =
-          Optional.of(
-              new PortFault(
-                  port, "UNSUPPORTED", feature.name() + " needs a newer version of skep"));
-    }
     var counters = reported.flatMap(report -> counters(report, port));
     return new IngressPort.OnNode(
         node.id(),

@@ -31,7 +31,6 @@ import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.ErrorThreshold;
-import skep.model.Feature;
 import skep.model.Maintenance;
 import skep.model.Node;
 import skep.model.RouteGuards.RateLimit;
@@ -107,7 +106,6 @@ public record RouteView(ClusterState state, IngressFacts facts) {
       notes.add(whyNoTask(service));
     }
     notes.addAll(labelNotes);
-    ignoredOptions(spec).ifPresent(notes::add);
     boolean isServed = state.equals(RouteInfo.SERVING) || state.equals(RouteInfo.CLOSED);
     if (state.equals(RouteInfo.SERVING)) {
       var health = certificates.of(spec);
@@ -319,9 +317,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
           return new RequestsOfNode(
               node.id(),
               node.name(),
-              tooOld(node, spec)
-                  .or(() -> reported.map(report -> fault(report, spec)))
-                  .orElse(RequestsOfNode.NO_SESSION),
+              reported.map(report -> fault(report, spec)).orElse(RequestsOfNode.NO_SESSION),
               counters.map(RouteCounters::answers).orElse(List.of()),
               counters.map(RouteCounters::unanswered).orElse(0L),
               counters.map(RouteCounters::active).orElse(0L),
@@ -329,28 +325,6 @@ public record RouteView(ClusterState state, IngressFacts facts) {
               counters.map(RouteCounters::bytesOut).orElse(0L));
         })
         .toList();
-  }
-
-  /// An older node still serves the route, so this is no fault of that node.
-  private Optional<String> ignoredOptions(RouteSpec spec) {
-    int level = Feature.RESPONSE_OPTIONS.level();
-    return Optional.of(
-            "nodes that are not upgraded ignore compress, access-log and a redirect's path")
-        .filter(_ -> !spec.forLevel(level - 1).equals(spec))
-        .filter(
-            _ -> state.nodes().values().stream().anyMatch(it -> it.description().level() < level));
-  }
-
-  private Optional<String> tooOld(Node node, RouteSpec spec) {
-    if (node.description().level() >= Feature.ROUTE_GUARDS.level()) {
-      return Optional.empty();
-    }
-    if (!spec.guards().isEmpty()) {
-      return Optional.of("closed until skep is upgraded there");
-    }
-    return IngressRouter.httpPorts(state).proxies().equals(HttpPorts.DEFAULT.proxies())
-        ? Optional.empty()
-        : Optional.of("trusts no proxy until skep is upgraded there");
   }
 
   private static String fault(NodeFacts node, RouteSpec spec) {

@@ -18,7 +18,7 @@ import skep.text.Value;
 /// Resolves the names of pushed images, which hide a registry's images of the same name. Blocks.
 record PushedNames(SwarmApi swarm) {
 
-  /// Empty also outside a swarm, and while its managers are too old for pushed images.
+  /// Empty also outside a swarm.
   ///
   /// @param stack the stack that uses the name; empty if the request names no stack
   Optional<PushedImage> find(ApiRequest request, String stack, String name) {

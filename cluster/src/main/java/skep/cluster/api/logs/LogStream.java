@@ -320,10 +320,8 @@ final class LogStream implements LineSource {
     log.open(manager.nodeCalls(), query.path(), parameters, hasGap);
   }
 
-  private boolean isWanted(LogLine line, Instant joined) {
-    return line.isWritten()
-        ? query.isWanted(line)
-        : !line.text().isEmpty() || line.time().isAfter(joined);
+  private static boolean isWanted(LogLine line, Instant joined) {
+    return line.isWritten() || !line.text().isEmpty() || line.time().isAfter(joined);
   }
 
   /// Returns whether the caller may not read `line`. The leader has to check this, because nodes

@@ -15,7 +15,6 @@ import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
 import skep.core.requests.ControlException;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -39,11 +38,9 @@ public final class SavedLogEndpoints {
 
   /// Why a node cannot be asked for saved logs; empty if it can.
   static Optional<String> obstacle(Node node) {
-    if (node.status().state() == NodeState.DOWN) {
-      return Optional.of("the node is down");
-    }
-    return Optional.of("its skep is too old to keep them")
-        .filter(_ -> node.description().level() < Feature.SAVED_LOGS.level());
+    return node.status().state() == NodeState.DOWN
+        ? Optional.of("the node is down")
+        : Optional.empty();
   }
 
   private static CompletableFuture<ApiResponse> askAll(ManagerAccess manager, Call call) {

@@ -10,7 +10,6 @@ import skep.client.Probe.Result;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
-import skep.model.Feature;
 import skep.model.Node;
 
 /// Compares a node's clock with the leader's. It is a request of its own, because the other probes
@@ -33,9 +32,6 @@ public final class ClockProbe {
 
   /// Never fails.
   static CompletableFuture<Result> run(ManagerAccess manager, Node node, InstantSource clock) {
-    if (node.description().level() < Feature.NODE_RESOURCES.level()) {
-      return CompletableFuture.completedFuture(PROBE.result(Result.NOT_RUN, "its skep is too old"));
-    }
     long sent = clock.millis();
     return manager
         .nodeCalls()

@@ -14,7 +14,6 @@ import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
 import skep.core.requests.Lookup;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
@@ -55,10 +54,6 @@ public final class DiskEndpoints {
     if (NodeAbility.of(node) == NodeAbility.ENGINE_SILENT) {
       return CompletableFuture.completedFuture(
           NodeDisks.missing(NodeAbility.ENGINE_SILENT.reason()));
-    }
-    if (node.description().level() < Feature.FULL_DISKS.level()) {
-      return CompletableFuture.completedFuture(
-          NodeDisks.missing("it needs a newer version of skep"));
     }
     return manager
         .nodeCalls()

@@ -64,11 +64,9 @@ public record OutgoingEndpoint(PeerCalls peers, Executor executor) {
     return peers
         .call(node.managerStatus().orElseThrow().addr(), ForwardLimit.last(request), PEER_TIMEOUT)
         .thenApply(response ->
-            switch (response.status()) {
-              case 200 -> ModelJson.readList(OutgoingCheck.class, response.text());
-              case 404 -> untested(node, targets, "it runs an older version of skep");
-              default -> untested(node, targets, "it responds with status " + response.status());
-            })
+            response.status() == 200
+                ? ModelJson.readList(OutgoingCheck.class, response.text())
+                : untested(node, targets, "it responds with status " + response.status()))
         .exceptionally(_ -> untested(node, targets, "it does not respond"));
   }
 

@@ -67,9 +67,6 @@ public final class ProbeStream implements LineSource {
   }
 
   private static ProbeReport report(String nodeId, ApiResponse response) {
-    if (response.status() == 404) {
-      return ProbeReport.notRun(nodeId, "its skep is too old; skep bootstrap apply upgrades it");
-    }
     if (response.status() != 200) {
       return ProbeReport.notRun(
           nodeId, ErrorBody.parse(response.status(), response.text()).message());

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +32,6 @@ import skep.core.access.Caller;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.User.UserRole;
 import skep.view.Problem.Subject;
@@ -161,24 +159,11 @@ public final class PastEndpoints {
   }
 
   private static List<String> notes(ManagerAccess manager, StatsStore store) {
-    var notes = new ArrayList<String>();
-    var older =
-        manager.state().nodes().values().stream()
-            .filter(node -> !node.hostname().isEmpty())
-            .filter(node -> node.description().level() < Feature.STATS.level())
-            .map(Node::name)
-            .sorted()
-            .toList();
-    if (!older.isEmpty()) {
-      notes.add(
-          "No numbers come from %s until skep is upgraded there: `skep bootstrap apply`."
-              .formatted(String.join(", ", older)));
-    }
-    store
+    return store
         .trouble()
         .map(why -> "%s cannot store numbers: %s.".formatted(Managers.hostname(manager), why))
-        .ifPresent(notes::add);
-    return notes;
+        .stream()
+        .toList();
   }
 
   private static Instant time(Call call, String name, Instant absent) {

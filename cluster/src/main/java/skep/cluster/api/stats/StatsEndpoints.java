@@ -39,7 +39,6 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.SeriesKind;
@@ -101,9 +100,7 @@ public record StatsEndpoints(InstantSource clock) {
   }
 
   static Stream<ManagerStatus> receivers(ClusterState state) {
-    return state.nodes().values().stream()
-        .filter(node -> node.description().level() >= Feature.STATS.level())
-        .flatMap(node -> node.managerStatus().stream());
+    return state.nodes().values().stream().flatMap(node -> node.managerStatus().stream());
   }
 
   private ApiResponse receivers(ManagerAccess manager) {

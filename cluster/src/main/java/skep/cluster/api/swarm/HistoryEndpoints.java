@@ -17,10 +17,8 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Feature;
 import skep.model.HistoryEntry;
 import skep.model.Limits;
-import skep.model.Node;
 import skep.model.User.UserRole;
 import skep.text.ClosestWord;
 
@@ -57,7 +55,7 @@ public final class HistoryEndpoints {
         new ChangeHistory(
             timeline.changesSince(),
             timeline.failuresSince(),
-            state.managersWithout(Feature.HISTORY).stream().map(Node::name).sorted().toList(),
+            List.of(),
             omitted,
             entries.subList(omitted, entries.size())));
   }

@@ -84,9 +84,6 @@ public record ManagerChecks(PeerCalls peers) {
           ? Optional.of("it gets no current data from the leader")
           : Optional.empty();
     }
-    if (response.status() == 404) {
-      return Optional.empty(); // an older version without this route
-    }
     var error = ErrorBody.parse(response.status(), response.text());
     return Optional.of(
         error.kind().filter(Kind.NOT_A_MANAGER.name()::equals).isPresent()

@@ -23,8 +23,8 @@ import skep.model.Task.TaskState;
 /// Commands in the containers of tasks. The leader checks the request and finds the node; the node
 /// carries it out.
 public final class ExecEndpoints {
-  /// A command or a piece of its input is sent in the node's session as one text, and earlier
-  /// versions accept at most 32 KiB.
+  /// A command or a piece of its input is sent in the node's session as one text, which delays the
+  /// session's other messages.
   private static final int BODY_CHARS_MAX = 30_000;
 
   private static final Duration LIMIT = RequestLimits.ON_LEADER;

@@ -121,11 +121,9 @@ public final class TransferEndpoints {
   }
 
   private static Optional<String> refusal(ApiResponse response) {
-    return switch (response.status()) {
-      case 204 -> Optional.empty();
-      case 404 -> Optional.of("it needs a newer version of skep");
-      default -> Optional.of(ErrorBody.parse(response.status(), response.text()).message());
-    };
+    return response.status() == 204
+        ? Optional.empty()
+        : Optional.of(ErrorBody.parse(response.status(), response.text()).message());
   }
 
   private static String nameOf(Node node) {

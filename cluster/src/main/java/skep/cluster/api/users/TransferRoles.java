@@ -24,7 +24,6 @@ import skep.core.volumes.TypedMount.ProjectVolumeMount;
 import skep.core.volumes.TypedMount.VolumeMount;
 import skep.core.volumes.UsedTrees;
 import skep.model.ContainerSpec.Mount;
-import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.ProjectMount;
@@ -47,7 +46,8 @@ public final class TransferRoles {
         TaskTransfers.READ,
         TaskTransfers.WRITE,
         TaskTransfers.UNSAVED);
-    add(TransferRoles::scopedPull, MountSources.PULL);
+    // The node checks a pull against the scope that `check` adds.
+    add((_, _) -> {}, MountSources.PULL);
     add(TransferRoles::genuineImage, PushedImages.RECEIVE);
     add(TransferRoles::ownTree, TreeExchange.GET);
     add(TransferRoles::ownVolume, TreeExchange.COMPARE);
@@ -102,7 +102,7 @@ public final class TransferRoles {
   }
 
   /// A volume is closed if the deployer may enter none of its services. `up` must still learn that
-  /// their project files are unchanged, so a node that can confirm only that gets the refusal.
+  /// their project files are unchanged, so the node gets the refusal and confirms only that.
   private static Call withVolumeRefusal(ScopeQuery asked, TransferRequest request) {
     var name = request.param(TreeExchange.VOLUME);
     var services = mounting(asked, name);
@@ -117,7 +117,7 @@ public final class TransferRoles {
         services.stream()
             .flatMap(service -> mounts(service, name))
             .anyMatch(mount -> ProjectMount.of(mount).flatMap(ProjectMount::content).isPresent());
-    if (!hasProjectFiles || !nodeKnows(asked, request, Feature.CLOSED_VOLUMES)) {
+    if (!hasProjectFiles) {
       throw Scopes.refused(refusals.getFirst());
     }
     var params = new TreeMap<>(request.params());
@@ -132,23 +132,6 @@ public final class TransferRoles {
     var http = call.request();
     return new Call(
         http.with(http.method(), http.path(), ModelJson.write(scoped)), call.id(), call.caller());
-  }
-
-  private static void scopedPull(ScopeQuery asked, TransferRequest request) {
-    requireLevel(asked, request, Feature.IMAGE_SCOPES, Feature.IMAGE_SCOPES.name());
-  }
-
-  private static void requireLevel(
-      ScopeQuery asked, TransferRequest request, Feature feature, String what) {
-    if (!nodeKnows(asked, request, feature)) {
-      throw new ControlException(
-          Kind.PRECONDITION, what + " needs a newer version of skep on its node");
-    }
-  }
-
-  private static boolean nodeKnows(ScopeQuery asked, TransferRequest request, Feature feature) {
-    var node = asked.state().node(request.node());
-    return node.filter(it -> it.description().level() >= feature.level()).isPresent();
   }
 
   private static void refuse(ScopeQuery asked, TransferRequest unused) {
@@ -202,7 +185,6 @@ public final class TransferRoles {
         .isPresent()) {
       throw Scopes.refused("another image has this id");
     }
-    requireLevel(asked, request, Feature.USERS, "a deployer's image");
   }
 
   private static void ownTree(ScopeQuery asked, TransferRequest request) {

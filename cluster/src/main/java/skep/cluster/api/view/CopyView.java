@@ -9,7 +9,6 @@ import java.util.function.UnaryOperator;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.StandbyLabels;
 import skep.model.CopyLocation;
-import skep.model.Feature;
 import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyInfo;
@@ -55,9 +54,6 @@ record CopyView(CopyFacts facts, UnaryOperator<String> nodeState) {
     if (home.state() == HomeState.NEW) {
       return Optional.empty();
     }
-    boolean isOld =
-        !facts.state().managersWithout(Feature.VOLUME_COPIES).isEmpty()
-            || facts.state().node(home.nodeId()).isEmpty();
     return new StandbyLabels(facts)
         .policy(new TreeMap<>(Collections.singletonMap(volume.name(), home)))
         .map(policy ->
@@ -70,8 +66,6 @@ record CopyView(CopyFacts facts, UnaryOperator<String> nodeState) {
                 "",
                 Optional.empty(),
                 volume.updatedAt(),
-                isOld
-                    ? "a manager or its home runs an older skep; upgrade with `skep bootstrap apply`"
-                    : ""));
+                ""));
   }
 }

@@ -72,16 +72,13 @@ final class MountSourceEndpoint {
     return manager
         .nodeCalls()
         .call(node.id(), request, TIMEOUT)
-        .thenApply(response ->
-            switch (response.status()) {
-              case 200 -> {
-                var found = ModelJson.read(NodeSources.class, response.text());
-                yield new NodeSources(node.id(), "", found.paths(), found.images());
-              }
-              case 404 -> failed(node, NodeSources.TOO_OLD);
-              default ->
-                  failed(node, ErrorBody.parse(response.status(), response.text()).message());
-            })
+        .thenApply(response -> {
+          if (response.status() != 200) {
+            return failed(node, ErrorBody.parse(response.status(), response.text()).message());
+          }
+          var found = ModelJson.read(NodeSources.class, response.text());
+          return new NodeSources(node.id(), "", found.paths(), found.images());
+        })
         .exceptionally(failure -> failed(node, NodeRequests.reason(failure)));
   }
 

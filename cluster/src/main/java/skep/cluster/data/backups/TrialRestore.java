@@ -43,7 +43,7 @@ record TrialRestore(VolumeCopier copier, IsolatedContainers containers) {
         var model = order.access().model();
         boolean isLoaded = snapshot.isDump() && order.run().plan().loadCommand().isPresent();
         if (model.isEmpty() && (isLoaded || !job.plan().command().isEmpty())) {
-          throw new IOException("its service is gone, or the leader needs a newer version of skep");
+          throw new IOException("its service is gone");
         }
         var verb = isLoaded ? "loading" : "restoring";
         steps.accept("%s snapshot %s into scratch space".formatted(verb, result.snapshot()));

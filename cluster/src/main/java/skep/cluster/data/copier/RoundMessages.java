@@ -15,19 +15,19 @@ import skep.model.VolumeRound;
 /// What the two ends of a round say. Nodes of different releases exchange these.
 ///
 ///     sender                                      receiver
-///     RoundOffer                                  TAKES_LISTS, or an empty text
+///     RoundOffer                                  TAKES_LISTS
 ///     RoundStep with a pass, stamps,
 ///       a ChangeList if it is listed, rsync ...   ... rsync, Exit     (repeated)
 ///     RoundStep with an instant, records          WholeCopy
 ///       or an empty RoundStep                     an empty text
 final class RoundMessages {
-  /// Earlier releases respond to an offer with an empty text, and ignore this one.
+  /// Accepts an offer. A sender of 0.10.0 sends a [ChangeList] only after this text.
   static final String TAKES_LISTS = "lists";
 
   private RoundMessages() {}
 
   /// @param firstUserId of the source's `userns-remap`
-  /// @param entries files and directories of all volumes; 0 from earlier releases
+  /// @param entries files and directories of all volumes
   /// @param known as in [CopyRound]
   @Json
   record RoundOffer(

@@ -159,9 +159,9 @@ final class RoundSender {
     long entries = sizes.values().stream().mapToLong(TreeSize::entries).sum();
     RoundMessages.write(
         receiver, new RoundOffer(volumes, call.firstUserId(), entries, call.known()));
-    boolean takesLists = receiver.readText().equals(RoundMessages.TAKES_LISTS);
+    var _ = receiver.readText();
     if (call.mode() == CopyRound.Mode.FROZEN && call.hasWriters()) {
-      sizes.forEach((volume, size) -> watched.consider(volume, size, takesLists));
+      sizes.forEach(watched::consider);
     }
   }
 

@@ -32,13 +32,8 @@ final class WatchedVolumes implements AutoCloseable {
     this.settings = settings;
   }
 
-  /// @param hasListingPeer whether the receiver takes a {@link ChangeList}
-  void consider(LocalVolume volume, TreeSize size, boolean hasListingPeer) {
+  void consider(LocalVolume volume, TreeSize size) {
     if (size.entries() < settings.entriesMin()) {
-      return;
-    }
-    if (!hasListingPeer) {
-      obstacle = "the target node has an older version of skep";
       return;
     }
     large.add(volume.name());

@@ -87,9 +87,6 @@ record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {
 
   /// People read this message as the error of a copy or a task, so it loses Docker's RPC prefix.
   static ApiException failure(ApiException refusal) {
-    if (refusal.status() == 404 && refusal.kind().isEmpty()) {
-      return new ApiException(501, "this needs a newer version of skep on the managers", "", "");
-    }
     return new ApiException(
         refusal.status(),
         ApiException.reason(refusal),

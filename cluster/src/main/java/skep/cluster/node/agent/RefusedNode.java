@@ -39,7 +39,7 @@ final class RefusedNode implements SessionConnector {
   private final SessionConnector connector;
   private final SwarmTls tls;
   private final InstantSource clock;
-  private final Consumer<Optional<Epoch>> onRemoved;
+  private final Consumer<Epoch> onRemoved;
   private final AtomicLong askedNanos =
       new AtomicLong(System.nanoTime() - BETWEEN_QUESTIONS.toNanos());
   private volatile String reason = "";
@@ -47,10 +47,7 @@ final class RefusedNode implements SessionConnector {
   /// @param onRemoved receives the epoch of the manager that says so, at least once and on any
   ///   thread
   RefusedNode(
-      SessionConnector connector,
-      SwarmTls tls,
-      InstantSource clock,
-      Consumer<Optional<Epoch>> onRemoved) {
+      SessionConnector connector, SwarmTls tls, InstantSource clock, Consumer<Epoch> onRemoved) {
     this.connector = connector;
     this.tls = tls;
     this.clock = clock;
@@ -98,7 +95,7 @@ final class RefusedNode implements SessionConnector {
     var believed = standing(tls.withoutCertificate(), address);
     if (believed.filter(Standing::removed).isPresent()) {
       reason = "this node was removed from the swarm";
-      onRemoved.accept(believed.get().epoch());
+      believed.flatMap(Standing::epoch).ifPresent(onRemoved);
       return;
     }
     var difference =

@@ -20,7 +20,6 @@ import skep.cluster.ca.SwarmTls;
 import skep.cluster.raft.LogStorage.LogEnd;
 import skep.cluster.raft.RaftGroup;
 import skep.core.dispatch.EpochRule.Sighting;
-import skep.core.requests.ControlException;
 import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -57,24 +56,13 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
     return epochs;
   }
 
-  /// A manager below feature level 48 refuses a greeting, and is asked for its report instead.
   private CompletableFuture<Sighting> greet(String address, Greeting greeting) {
-    return greeter
-        .greet(address, SignedText.of(ModelJson.write(greeting), tls.identity()))
-        .exceptionallyCompose(failure ->
-            Failures.unwrap(failure) instanceof ControlException && greeting.held().isEmpty()
-                ? client.ask(address, Epoch.FIRST).thenApply(it -> sighting(it, address))
-                : CompletableFuture.failedFuture(failure));
-  }
-
-  private Sighting sighting(PeerReport report, String address) {
-    var nodeId = manager.knownState().manager(report.id()).map(Node::id).orElse("");
-    return new Sighting(report.epoch(), nodeId, address);
+    return greeter.greet(address, SignedText.of(ModelJson.write(greeting), tls.identity()));
   }
 
   /// Announces a recovery or restore to the former managers. All are greeted, but only those
-  /// without a quorum also get the new epoch through [#ask]. A manager below feature level 48 stops
-  /// on that request, even if the restore is only a drill.
+  /// without a quorum also get the new epoch through [#ask]. A backup may come from a swarm that
+  /// still runs 0.8.0 or earlier, whose managers would stop on that request even in a drill.
   public void announce(Collection<String> addresses) {
     epochs.announce(addresses);
     for (var address : addresses) {

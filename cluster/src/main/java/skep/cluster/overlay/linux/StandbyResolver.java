@@ -19,8 +19,8 @@ import skep.model.ModelJson;
 /// daemon keeps for its successor, and listens on another port. The kernel passes it each query
 /// that finds no socket on port 53, so there is no handover.
 ///
-/// With its own port, a daemon of an earlier version can still bind 53. It stays for two minutes
-/// after the node's last network, so a stack that is removed and deployed again starts no JVM.
+/// It stays for two minutes after the node's last network, so a stack that is removed and deployed
+/// again starts no JVM.
 public final class StandbyResolver {
   private static final System.Logger LOG = System.getLogger(StandbyResolver.class.getName());
   private static final int PORT = 15353;

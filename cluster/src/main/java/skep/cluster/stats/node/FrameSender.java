@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import skep.cluster.agent.Agent.LastManager;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.NodeRequests;
@@ -19,7 +18,6 @@ import skep.cluster.stats.StatsCalls;
 import skep.cluster.stats.StatsCalls.StatsReceivers;
 import skep.cluster.stats.StatsFrame;
 import skep.cluster.stats.StatsTicker;
-import skep.model.Feature;
 import skep.model.ModelJson;
 
 /// Sends a node's frames to every manager, which needs no leader. A frame is kept until one of them
@@ -39,7 +37,7 @@ public final class FrameSender {
 
   private final PeerCalls peers;
   private final Supplier<List<String>> managers;
-  private final Supplier<Optional<LastManager>> leader;
+  private final Supplier<Optional<String>> leader;
   private final InstantSource clock;
   private final double turn;
   private final ArrayDeque<StatsFrame> unsent = new ArrayDeque<>();
@@ -52,12 +50,12 @@ public final class FrameSender {
   private long shift;
 
   /// @param managers their addresses
-  /// @param leader of the agent's latest session
+  /// @param leader the address of the manager in the agent's latest session
   /// @param turn from 0 to 1: when it sends within [StatsCalls#spread]
   public FrameSender(
       PeerCalls peers,
       Supplier<List<String>> managers,
-      Supplier<Optional<LastManager>> leader,
+      Supplier<Optional<String>> leader,
       InstantSource clock,
       double turn) {
     this.peers = peers;
@@ -104,14 +102,10 @@ public final class FrameSender {
     }
   }
 
-  /// Asks the leader, or without one any manager. Managers of an older version get nothing.
+  /// Asks the leader, or without one any manager.
   private List<String> findReceivers() {
-    var last = leader.get();
-    if (last.filter(known -> known.level() < Feature.STATS.level()).isPresent()) {
-      return List.of();
-    }
     var candidates = new LinkedHashSet<String>();
-    last.ifPresent(known -> candidates.add(known.address()));
+    leader.get().ifPresent(candidates::add);
     candidates.addAll(receivers);
     candidates.addAll(managers.get());
     for (var address : candidates) {

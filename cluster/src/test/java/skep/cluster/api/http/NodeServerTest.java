@@ -164,20 +164,6 @@ class NodeServerTest {
     }
   }
 
-  @Test
-  void an_older_daemon_cannot_keep_the_connection_that_it_had_as_a_worker() throws Exception {
-    closeToWorkers();
-    var tls = pair.workerTls("n2");
-    var unchanging = tls.forManagers();
-    try (var client = new ForwardClient(() -> unchanging, LIMIT)) {
-      assertThat(forwarded(client, "GET", "/nodes").status()).isEqualTo(503);
-
-      tls.update(pair.identity(pair.ca, "n2", NodeRole.MANAGER));
-
-      assertThat(forwarded(client, "GET", "/nodes").status()).isEqualTo(200);
-    }
-  }
-
   private void closeToWorkers() {
     pair.manager.write(draft -> {
       var cluster = draft.state().cluster().orElseThrow();

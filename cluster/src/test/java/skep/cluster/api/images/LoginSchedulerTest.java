@@ -15,7 +15,6 @@ import skep.cluster.sim.SimScheduler;
 import skep.core.store.StoredObjects;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
@@ -37,27 +36,20 @@ final class LoginSchedulerTest {
     var spec =
         StoredObjects.spec("web", 1)
             .withTaskTemplate(TaskSpec.of(ContainerSpec.ofImage("r.test/a")));
+    var node = StoredObjects.node("n1", NodeRole.MANAGER);
+    var status = "{\"RaftID\": \"%s\", \"Voter\": true}".formatted(manager.group().self());
     manager.write(draft -> {
       draft.put(Service.created("s1", world.now(), spec, Version.NONE));
       draft.put(StoredObjects.task("t1", "n1"));
       draft.put(new RegistryLogin("r.test", Version.NONE, world.now(), "me", "hush"));
+      draft.put(node.withManagerStatus(Optional.of(ModelJson.read(ManagerStatus.class, status))));
     });
-    setLevel(Feature.LEVEL);
     manager.nodes =
         (_, _, _) -> {
           requests++;
           return CompletableFuture.completedFuture(ApiResponse.json(200, response));
         };
     new LoginScheduler(world.process("leader"), manager, () -> true, () -> "id").start();
-  }
-
-  private void setLevel(int level) {
-    var node = StoredObjects.node("n1", NodeRole.MANAGER);
-    var status = "{\"RaftID\": \"%s\", \"Voter\": true}".formatted(manager.group().self());
-    manager.write(draft ->
-        draft.put(
-            node.withDescription(node.description().withLevel(level))
-                .withManagerStatus(Optional.of(ModelJson.read(ManagerStatus.class, status)))));
   }
 
   private int requestsIn(int hours) {
@@ -84,12 +76,5 @@ final class LoginSchedulerTest {
 
     assertThat(requestsIn(5)).isEqualTo(5);
     assertThat(manager.submitted).isEmpty();
-  }
-
-  @Test
-  void nothing_is_checked_while_a_manager_cannot_store_the_result() {
-    setLevel(Feature.LOGIN_CHECKS.level() - 1);
-
-    assertThat(requestsIn(1)).isZero();
   }
 }

@@ -102,22 +102,4 @@ class IngressViewTest {
     assertThat(port(new IngressFacts(7, nodes, new TreeMap<>())).nodes().getFirst().state())
         .isEqualTo("degraded");
   }
-
-  @Test
-  void a_node_that_is_too_old_for_a_port_on_one_family_has_failed() {
-    var node = StoredObjects.node("n1", NodeRole.MANAGER);
-    var older = node.withDescription(node.description().withLevel(44));
-    var state =
-        StoredObjects.applied(
-            state(List.of("::")), new Batch(1, List.of(new StoreAction.Put(older)), List.of()));
-    var nodes = new TreeMap<String, NodeFacts>();
-    nodes.put("n1", serving(7));
-
-    var port =
-        new IngressView(state, new IngressFacts(7, nodes, new TreeMap<>())).ports().getFirst();
-
-    assertThat(port.onLoopbackOnly()).isFalse();
-    assertThat(port.nodes().getFirst().state()).isEqualTo("failed");
-    assertThat(port.nodes().getFirst().text()).contains("one address family needs a newer");
-  }
 }

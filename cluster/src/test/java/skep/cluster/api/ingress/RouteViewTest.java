@@ -205,11 +205,10 @@ class RouteViewTest {
     assertThat(route.notes()).containsExactly("auth server sso: no task runs");
     assertThat(route.options())
         .containsExactly("allow=::1", "rate-limit=9/m", "forward-auth=sso:1");
-    assertThat(route.nodes().getFirst().text()).isEqualTo("closed until skep is upgraded there");
   }
 
   @Test
-  void options_that_older_nodes_ignore_get_a_note_and_no_value_of_a_header_is_shown() {
+  void response_options_are_shown_without_the_value_of_a_header() {
     service(
         "web",
         Map.of("skep.route.a.test", "redirect=b.test/c,compress,hsts,header=X:y,access-log"));
@@ -219,7 +218,6 @@ class RouteViewTest {
     assertThat(route.options())
         .containsExactly(
             "redirect=b.test/c", "compress", "hsts=31536000", "header=x:...", "access-log");
-    assertThat(route.notes()).anyMatch(note -> note.startsWith("nodes that are not upgraded"));
   }
 
   @Test

@@ -38,7 +38,6 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
@@ -149,10 +148,9 @@ class TaskLogsTest {
             "w1 /local/logs {follow=0, stderr=1, stdout=1, tail=5, tasks=t2}");
   }
 
-  /// Nodes of earlier versions do not know the pattern, and send everything.
   @Test
   void a_pattern_is_searched_for_in_the_logs_of_all_tasks() throws Exception {
-    answers("n1", line(1, "t1", "GET / 200"), line(3, "t1", "Connection REFUSED"), end());
+    answers("n1", line(3, "t1", "Connection REFUSED"), end());
     answers("w1", line(2, "t2", "refused: no route"), end());
 
     var lines = read(open("/skep/logs?stdout=1&match=refused|timeout"));
@@ -253,7 +251,7 @@ class TaskLogsTest {
   @Test
   void a_part_that_matches_is_not_continued_by_the_next_match() throws Exception {
     var part = ModelJson.write(LogLine.of(T, "t2", false, "error, and", false, true));
-    answers("w1", part, line(0, "t2", " more"), line(1, "t2", "last error"), end());
+    answers("w1", part, line(1, "t2", "last error"), end());
 
     try (var lines = open("/skep/logs?stdout=1&of=t2&match=error")) {
       var first = ModelJson.read(LogLine.class, lines.next(Await.LIMIT).orElseThrow().getFirst());
@@ -343,18 +341,8 @@ class TaskLogsTest {
             "w1 /local/requests {follow=0, route=a.test, tail=5}");
   }
 
-  private void upgrade(String nodeId) {
-    manager.write(draft -> {
-      var old = draft.state().node(nodeId).orElseThrow();
-      draft.put(old.withDescription(old.description().withLevel(Feature.LEVEL)));
-    });
-  }
-
   @Test
-  void saved_logs_are_asked_of_all_nodes_that_keep_them_and_the_others_are_named()
-      throws Exception {
-    upgrade("n1");
-    upgrade("n2");
+  void saved_logs_are_asked_of_all_nodes_and_those_that_are_away_are_named() throws Exception {
     var saved =
         LogLine.of(T.plusSeconds(1), "t0", false, "old", false, false).of("", "", "s1", "web.2");
     answers("n1", ModelJson.write(saved), end());
@@ -364,15 +352,12 @@ class TaskLogsTest {
 
     assertThat(lines)
         .containsSubsequence("alpha web.2 old", "gamma web.2 b", "end")
-        .contains(
-            "begin",
-            "note gamma its saved logs are missing: its skep is too old to keep them",
-            "note beta its saved logs are missing: the node is not connected")
+        .contains("begin", "note beta its saved logs are missing: the node is not connected")
         .noneMatch(line -> line.startsWith("gap"));
     assertThat(asked)
         .contains(
             "n1 /local/logs {follow=0, later=, saved=web.2, stderr=0, stdout=1, tasks=}",
-            "w1 /local/logs {follow=0, stderr=0, stdout=1, tasks=t2}");
+            "w1 /local/logs {follow=0, later=, saved=web.2, stderr=0, stdout=1, tasks=t2}");
   }
 
   @Test

@@ -73,8 +73,7 @@ class OutgoingEndpointTest {
       assertThat(checks())
           .containsExactly(
               new OutgoingCheck("alpha", "webhook", origin, true, ""),
-              new OutgoingCheck(
-                  "beta", "webhook", origin, false, "it runs an older version of skep"));
+              new OutgoingCheck("beta", "webhook", origin, false, "it responds with status 503"));
       assertThat(requests).containsExactly("HEAD /");
       assertThat(new OutgoingTarget("acme", origin, "").test())
           .isEqualTo("not an ACME directory (status 404)");
@@ -85,9 +84,10 @@ class OutgoingEndpointTest {
   }
 
   private List<OutgoingCheck> checks() {
-    PeerCalls older = (_, _, _) -> CompletableFuture.completedFuture(ApiResponse.empty(404));
+    PeerCalls failing = (_, _, _) -> CompletableFuture.completedFuture(ApiResponse.empty(503));
     var api =
-        new SwarmApi(node, older, InstantSource.system(), Runnable::run, "test", LoginAccount.NONE);
+        new SwarmApi(
+            node, failing, InstantSource.system(), Runnable::run, "test", LoginAccount.NONE);
     var response = api.handle(SampleSwarm.request("GET", "/skep/outgoing", "")).join();
     return ModelJson.readList(OutgoingCheck.class, response.text());
   }

@@ -148,10 +148,8 @@ class QuorumLossTest {
     assertProblem("beta cannot run commands: it gets no current data from the leader");
     peers.put("10.0.0.1:2377 " + RegistryRequests.PATH, new CompletableFuture<>());
     assertProblem("beta cannot run commands: no response from 10.0.0.1:2377 within 2500 ms");
-    for (var response : List.of(fresh, ApiResponse.error(404, "page not found"))) {
-      checkGets("10.0.0.1:2377", response);
-      assertThat(checkedStatus().state()).isEqualTo("HEALTHY");
-    }
+    checkGets("10.0.0.1:2377", fresh);
+    assertThat(checkedStatus().state()).isEqualTo("HEALTHY");
 
     manager.setGroup(SampleSwarm.ledBy("n2"));
     peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "leader", "led")));
@@ -366,7 +364,7 @@ class QuorumLossTest {
             "2 managers tolerate no more losses than 1: add one or demote one");
   }
 
-  /// The report is that of an earlier version, which does not say whom it hears.
+  /// The report does not list the nodes that its manager hears.
   @Test
   void no_recovery_is_advised_while_another_manager_reports_a_leader() {
     peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "leader", "led")));

@@ -183,12 +183,11 @@ class StatsEndpointsTest {
   }
 
   @Test
-  void nodes_of_an_older_version_are_named_and_get_no_frames() {
-    assertThat(ModelJson.read(StatsHistory.class, get(StatsHistory.PATH).text()).notes())
-        .singleElement()
-        .asString()
-        .startsWith("No numbers come from alpha, beta, gamma until");
-    assertThat(get(StatsCalls.RECEIVERS).text()).doesNotContain("2377");
+  void all_managers_receive_frames() {
+    var receivers =
+        ModelJson.read(StatsCalls.StatsReceivers.class, get(StatsCalls.RECEIVERS).text());
+
+    assertThat(receivers.addresses()).hasSize(2);
   }
 
   @Test

@@ -17,7 +17,6 @@ import skep.cluster.api.users.Scopes.ScopeQuery;
 import skep.core.access.ImageScope;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
-import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeDescription.Platform;
@@ -31,6 +30,7 @@ import skep.model.User.UserRole;
 import skep.tree.TreeExchange;
 
 class TransferRolesTest {
+  private static final Node NODE = SampleSwarm.node("n1", "n1", "worker", false);
   private static final String TREE = "tree-" + "a".repeat(40);
   private static final PushedImage IMAGE = image("sha256:1");
 
@@ -52,15 +52,9 @@ class TransferRolesTest {
           1,
           0,
           List.of(
-              node("new", Feature.LEVEL),
-              node("old", 43),
+              NODE,
               STORED,
               SampleSwarm.service("s1", "", 1).withSpec(ModelJson.read(ServiceSpec.class, SPEC))));
-
-  private static Node node(String id, int level) {
-    var node = SampleSwarm.node(id, id, "worker", false);
-    return node.withDescription(node.description().withLevel(level));
-  }
 
   private static PushedImage image(String config) {
     var variant = new ImageVariant(new Platform("amd64", "linux"), config, List.of(), 1, List.of());
@@ -68,8 +62,8 @@ class TransferRolesTest {
   }
 
   /// The request as the leader passes it on.
-  private TransferRequest ask(String node, String kind, Map<String, String> params) {
-    var body = ModelJson.write(new TransferRequest(node, kind, params));
+  private TransferRequest ask(String kind, Map<String, String> params) {
+    var body = ModelJson.write(new TransferRequest(NODE.id(), kind, params));
     var call = new Call(SampleDeployer.request("POST", "/skep/transfers", body), "");
     return TransferRoles.check(new ScopeQuery(SampleDeployer.USER, UserRole.DEPLOY, state, call))
         .body(TransferRequest.class);
@@ -77,10 +71,9 @@ class TransferRolesTest {
 
   @Test
   void the_source_of_a_tmpfs_is_no_own_volume() {
-    var _ = ask("new", TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "shop_data"));
+    var _ = ask(TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "shop_data"));
 
-    assertThatThrownBy(
-            () -> ask("new", TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "blog_data")))
+    assertThatThrownBy(() -> ask(TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "blog_data")))
         .hasMessage("the volume blog_data belongs to no stack of ci");
   }
 
@@ -97,19 +90,19 @@ class TransferRolesTest {
 
   private void deploy(ClusterObject... objects) {
     var all = new ArrayList<>(List.of(objects));
-    all.addAll(List.of(node("new", Feature.LEVEL), node("old", 44)));
+    all.add(NODE);
     state = ClusterState.of(1, 0, all);
   }
 
-  private TransferRequest compare(String node) {
-    return ask(node, TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "shop_data"));
+  private TransferRequest compare() {
+    return ask(TreeExchange.COMPARE, Map.of(TreeExchange.VOLUME, "shop_data"));
   }
 
   @Test
   void the_volume_of_a_privileged_service_is_not_compared() {
     deploy(mounting("agent", true, ""));
 
-    assertThatThrownBy(() -> compare("new"))
+    assertThatThrownBy(() -> compare())
         .hasMessageContainingAll("service shop_agent has", "only an administrator may enter it");
   }
 
@@ -118,18 +111,18 @@ class TransferRolesTest {
     var origin =
         """
         {"ID":"shop","UpdatedAt":"2026-01-01T00:00:00Z","Location":{},"Selection":{},
-         "InPlace":{"NodeID":"new","Node":"new","Directory":"/srv/shop"}}
+         "InPlace":{"NodeID":"n1","Node":"n1","Directory":"/srv/shop"}}
         """;
     deploy(mounting("web", false, ""), ModelJson.read(StackOrigin.class, origin));
 
-    assertThatThrownBy(() -> compare("new")).hasMessageContaining("a project that runs in place");
+    assertThatThrownBy(() -> compare()).hasMessageContaining("a project that runs in place");
   }
 
   @Test
   void a_volume_that_the_deployer_can_read_through_another_service_is_compared() {
     deploy(mounting("agent", true, ""), mounting("web", false, ""));
 
-    assertThat(compare("old").params()).containsOnlyKeys(TreeExchange.VOLUME);
+    assertThat(compare().params()).containsOnlyKeys(TreeExchange.VOLUME);
   }
 
   @Test
@@ -142,9 +135,7 @@ class TransferRolesTest {
             .formatted(TREE);
     deploy(mounting("agent", true, files));
 
-    assertThat(compare("new").param("refusal")).contains("only an administrator may enter it");
-    assertThatThrownBy(() -> compare("old"))
-        .hasMessageContaining("only an administrator may enter it");
+    assertThat(compare().param("refusal")).contains("only an administrator may enter it");
   }
 
   @Test
@@ -153,7 +144,7 @@ class TransferRolesTest {
 
     var scope =
         ModelJson.read(
-            ImageScope.class, ask("new", MountSources.PULL, forged).param(ImageScope.PARAMETER));
+            ImageScope.class, ask(MountSources.PULL, forged).param(ImageScope.PARAMETER));
 
     assertThat(scope.refusal("reg.local/shop/web:1")).isEmpty();
     assertThat(scope.refusal("postgres:18")).isEmpty();
@@ -162,23 +153,17 @@ class TransferRolesTest {
 
   @Test
   void a_pull_keeps_its_request_for_progress_and_no_other_parameter() {
-    var asked = ask("new", MountSources.PULL, Map.of(MountSources.WITH_PROGRESS, "1", "x", "y"));
+    var asked = ask(MountSources.PULL, Map.of(MountSources.WITH_PROGRESS, "1", "x", "y"));
 
     assertThat(asked.params()).containsOnlyKeys(MountSources.WITH_PROGRESS, ImageScope.PARAMETER);
   }
 
   @Test
-  void a_node_that_would_ignore_the_scope_gets_no_pull() {
-    assertThatThrownBy(() -> ask("old", MountSources.PULL, Map.of()))
-        .hasMessageContaining("needs a newer version of skep");
-  }
-
-  @Test
   void only_the_project_files_of_an_own_stack_can_be_fetched() {
-    var _ = ask("new", TreeExchange.GET, Map.of(TreeExchange.TREE, TREE));
+    var _ = ask(TreeExchange.GET, Map.of(TreeExchange.TREE, TREE));
 
     assertThatThrownBy(
-            () -> ask("new", TreeExchange.GET, Map.of(TreeExchange.TREE, TREE.replace('a', 'b'))))
+            () -> ask(TreeExchange.GET, Map.of(TreeExchange.TREE, TREE.replace('a', 'b'))))
         .hasMessage("these project files belong to no stack of ci");
   }
 
@@ -190,7 +175,7 @@ class TransferRolesTest {
             PushedImages.CONFIG, "sha256:1",
             PushedImages.CONFIGS, "sha256:1");
 
-    assertThatThrownBy(() -> ask("new", PushedImages.RECEIVE, params))
+    assertThatThrownBy(() -> ask(PushedImages.RECEIVE, params))
         .hasMessage("another image has this id");
   }
 }

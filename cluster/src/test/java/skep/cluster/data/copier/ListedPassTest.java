@@ -209,11 +209,7 @@ class ListedPassTest extends CopierFixture {
             new CopiedVolume("db", Optional.empty(), new TreeMap<>(), 0), "", "", false);
     var size = new TreeSize(0, false, 1_000_000, 65_000);
     try (var watched = new WatchedVolumes(new WatchSettings(10_000, limit))) {
-      watched.consider(volume, size, false);
-      assertThat(watched.needsWholePass()).isFalse();
-      assertThat(watched.explanation()).contains("older version");
-
-      watched.consider(volume, size, true);
+      watched.consider(volume, size);
       assertThat(limit).hasContent("73192");
     }
     assertThat(limit).hasContent("8192");

@@ -10,31 +10,28 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import skep.cluster.agent.Agent.LastManager;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.stats.SampleFrames;
 import skep.cluster.stats.StatsCalls.StatsReceivers;
 import skep.cluster.stats.StatsFrame;
-import skep.model.Feature;
 
 class FrameSenderTest {
   private final List<String> received = new ArrayList<>();
   private final TreeSet<String> asked = new TreeSet<>();
   private final TreeSet<String> dead = new TreeSet<>();
   private Instant managersTime = Instant.EPOCH;
-  private int leadersLevel = Feature.LEVEL;
   private final FrameSender sender =
       new FrameSender(
           (address, request, _) -> respond(address, request),
-          () -> List.of("old", "m1", "m2"),
-          () -> Optional.of(new LastManager("m1", leadersLevel)),
+          () -> List.of("gone", "m1", "m2"),
+          () -> Optional.of("m1"),
           InstantSource.fixed(Instant.EPOCH),
           0);
 
   private CompletableFuture<ApiResponse> respond(String address, ApiRequest request) {
     asked.add(address);
-    if (dead.contains(address) || address.equals("old")) {
+    if (dead.contains(address) || address.equals("gone")) {
       return CompletableFuture.failedFuture(new IllegalStateException("no response"));
     }
     if (request.method().equals("GET")) {
@@ -51,13 +48,13 @@ class FrameSenderTest {
   }
 
   @Test
-  void each_manager_that_knows_frames_gets_them_with_or_without_a_leader() throws Exception {
+  void each_listed_manager_gets_the_frames_with_or_without_a_leader() throws Exception {
     send(1);
     dead.add("m1");
     send(2);
 
     assertThat(received).containsExactly("m1:1", "m2:1", "m2:2");
-    assertThat(asked).doesNotContain("old");
+    assertThat(asked).doesNotContain("gone");
   }
 
   @Test
@@ -89,17 +86,6 @@ class FrameSenderTest {
     sender.send();
 
     assertThat(received).hasSize(60).startsWith("m2:11").endsWith("m2:70");
-  }
-
-  @Test
-  void under_an_older_leader_frames_wait_for_its_upgrade() throws Exception {
-    leadersLevel = 18;
-    send(1);
-    assertThat(asked).isEmpty();
-
-    leadersLevel = Feature.LEVEL;
-    sender.send();
-    assertThat(received).contains("m1:1");
   }
 
   @Test
