@@ -11,7 +11,7 @@ import skep.model.HistoryEntry;
 ///
 /// @param changesSince no later change is missing; absent: nothing has been recorded yet
 /// @param failuresSince the same for failures
-/// @param waitsFor managers whose version of skep keeps the history from beginning
+/// @param waitsFor always empty
 /// @param omitted number of older entries that `limit` left out
 /// @param entries oldest first
 @Json

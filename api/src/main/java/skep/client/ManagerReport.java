@@ -24,10 +24,9 @@ import skep.model.Fields;
 /// @param certificateIssued start of its certificate's validity
 /// @param certificateExpires end of its certificate's validity
 /// @param members state of each member of the group, this manager included
-/// @param writeAgeMs time since a majority last acknowledged a write; set on the leader only, and
-///   not by earlier versions
-/// @param failingJobs why background jobs of its node fail; empty from earlier versions
-/// @param heard the nodes that this manager hears from; empty from earlier versions
+/// @param writeAgeMs time since a majority last acknowledged a write; set on the leader only
+/// @param failingJobs why background jobs of its node fail
+/// @param heard the nodes that this manager hears from
 @Json
 public record ManagerReport(
     @Json.Property("ID") String id,
@@ -98,7 +97,7 @@ public record ManagerReport(
   /// @param matchIndex end of its log as the leader knows it; absent on others
   /// @param lastContactMs time since its last message; absent: none since this manager started
   /// @param isBehind whether the leader hears it, but its log lacks entries and does not advance;
-  ///   false on others, and from earlier versions
+  ///   false on others
   @Json
   public record Member(
       @Json.Property("ID") String id,

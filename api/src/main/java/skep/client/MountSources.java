@@ -16,7 +16,7 @@ public record MountSources(
   public static final String PULL = "files.image-volumes";
 
   /// Parameter of {@link #PULL}, with any value: until the result, which begins with `{`, the node
-  /// sends the state of the download every few seconds. Earlier versions send only the result.
+  /// sends the state of the download every few seconds.
   public static final String WITH_PROGRESS = "progress";
 
   /// Transfer kind: the node reads an image's name and, on a second line, a user or nothing for the
@@ -41,7 +41,6 @@ public record MountSources(
       @Json.Property("Paths") List<HostPath> paths,
       @Json.Property("Images") List<DeclaredVolumes> images) {
     public static final String NOT_READY = "it is not ready";
-    public static final String TOO_OLD = "it needs a newer version of skep";
 
     public NodeSources {
       nodeId = Fields.text(nodeId);
@@ -78,7 +77,7 @@ public record MountSources(
 
   /// The paths that an image declares as `VOLUME`.
   ///
-  /// @param ports the TCP ports of its `EXPOSE`, ascending; earlier versions report none
+  /// @param ports the TCP ports of its `EXPOSE`, ascending
   @Json
   public record DeclaredVolumes(
       @Json.Property("Image") String image,

@@ -41,7 +41,7 @@ public record NodeDisks(
   /// The file system that holds a directory, in bytes.
   ///
   /// @param free without what is reserved for root
-  /// @param inodes their number; 0 if it is not fixed, and from earlier versions
+  /// @param inodes their number; 0 if it is not fixed
   @Json
   public record DiskSpace(
       @Json.Property("Directory") String directory,

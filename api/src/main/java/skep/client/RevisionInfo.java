@@ -18,7 +18,7 @@ import skep.model.RevisionSource;
 /// @param source of a rollback, that of the revision to which it returned
 /// @param deployment the latest of a stack's revision, if it was deployed and that is still kept
 /// @param rollbackTo that revision; 0 if it is no rollback, or equals no revision that is kept
-/// @param release of a stack's revision; earlier versions do not send it
+/// @param release of a stack's revision
 @Json
 public record RevisionInfo(
     @Json.Property("Number") long number,

@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import skep.client.NetworkRequests.CreateNetwork;
-import skep.model.Feature;
 import skep.model.Fields;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
@@ -27,9 +26,6 @@ public record StackDocument(
     @Json.Property("project") Optional<ProjectChange> project,
     @Json.Property("origin") Optional<StackOrigin> origin,
     @Json.Property("images") List<String> images) {
-
-  /// The response is in the log, and it can be longer than a text that earlier versions read.
-  public static final Feature FEATURE = Feature.STACK_DOCUMENTS;
 
   public StackDocument {
     networks = map(networks);
@@ -51,10 +47,8 @@ public record StackDocument(
   /// @param unchanged number of objects that stay as they are
   /// @param warnings for people: what the document asks for and the stack does not have
   /// @param deployment id of the [skep.model.Deployment] whose verdict is the outcome
-  /// @param isSettled whether the leader has found nothing to wait for. A leader that keeps no
-  ///   deployments gives neither this nor `deployment`
-  /// @param ignoresClusters whether the leader has applied the query parameter "ignoreClusters",
-  ///   which an older leader does not know
+  /// @param isSettled whether the leader has found nothing to wait for
+  /// @param ignoresClusters whether the leader has applied the query parameter "ignoreClusters"
   @Json
   public record StackChanges(
       @Json.Property("Changes") List<StackChange> changes,

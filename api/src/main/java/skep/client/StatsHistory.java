@@ -18,7 +18,7 @@ import skep.model.SeriesKind;
 /// @param until end of the range, at the latest the end of the last recorded minute
 /// @param step whole minutes
 /// @param recordedSince the oldest minute that is kept; absent: nothing has been recorded yet
-/// @param notes why numbers are missing, for people: nodes of an older version, a full disk
+/// @param notes why numbers are missing, for people, such as a full disk
 /// @param series by kind and name
 @Json
 public record StatsHistory(

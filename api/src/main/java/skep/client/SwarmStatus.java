@@ -162,7 +162,7 @@ public record SwarmStatus(
   /// @param clockSkewMs its clock minus the leader's (without a leader: the answering node's);
   ///   absent when it does not answer
   /// @param problem a sentence, also among the warnings, if it takes part in the group but cannot
-  ///   run commands; only with `check=1`, and not from earlier versions
+  ///   run commands; only with `check=1`
   @Json
   public record Manager(
       @Json.Property("ID") String id,

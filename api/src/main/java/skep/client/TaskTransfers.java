@@ -35,7 +35,7 @@ public final class TaskTransfers {
   public static final String PORT = "port";
 
   /// With {@link #CONNECT}: from the node, like its proxy, and not from inside the container, so a
-  /// server that listens only on loopback is not reached. Earlier versions ignore it.
+  /// server that listens only on loopback is not reached.
   public static final String FROM_NODE = "fromNode";
 
   public static final String PATH = "path";

@@ -62,11 +62,6 @@ public record AcmeAccount(
   }
 
   @Override
-  public Feature feature() {
-    return Certificate.FEATURE;
-  }
-
-  @Override
   public AcmeAccount redacted() {
     return of(id, updatedAt, url, "");
   }

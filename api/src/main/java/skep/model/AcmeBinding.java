@@ -42,11 +42,6 @@ public record AcmeBinding(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.ACME_BINDING;
-  }
-
-  @Override
   public AcmeBinding redacted() {
     return new AcmeBinding(id, version, updatedAt, "");
   }

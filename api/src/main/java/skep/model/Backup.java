@@ -26,7 +26,7 @@ public record Backup(
     @Json.Property("Revision") long revision,
     @Json.Property("State") List<String> state) {
 
-  /// Earlier versions refuse texts of more than 32 KiB.
+  /// The state is stored in pieces of this length.
   private static final int LONGEST = 8000;
 
   /// First character of a piece that continues the previous one. A snapshot is JSON, which never

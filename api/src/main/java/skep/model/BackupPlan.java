@@ -61,13 +61,6 @@ public record BackupPlan(
     return live.isPresent() ? BackupMethod.LIVE : BackupMethod.FROZEN;
   }
 
-  /// Returns the feature that the managers and the volume's node must support for this plan.
-  public Feature feature() {
-    return loadCommand.isPresent() || live.isPresent()
-        ? Feature.BACKUP_METHODS
-        : Feature.VOLUME_BACKUPS;
-  }
-
   public Duration maxPause() {
     return Duration.ofMillis(maxPauseMillis);
   }

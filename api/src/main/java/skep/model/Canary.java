@@ -61,11 +61,6 @@ public record Canary(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.CANARIES;
-  }
-
-  @Override
   public Canary withVersion(Version version) {
     return new Canary(id, version, updatedAt, stack, specVersion, progress);
   }

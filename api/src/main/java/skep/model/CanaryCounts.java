@@ -6,7 +6,7 @@ import java.util.Optional;
 /// The requests that a canary and the old tasks got in the same period. A request has failed if its
 /// status is 500 or more, or if the connection to its task failed.
 ///
-/// @param visitors earlier versions do not count them
+/// @param visitors absent in counts that were stored before 0.6.0
 @Json
 public record CanaryCounts(
     @Json.Property("Requests") long requests,
@@ -24,7 +24,7 @@ public record CanaryCounts(
     return new CanaryCounts(requests, failed, oldRequests, oldFailed, other);
   }
 
-  /// The visitors. Earlier versions draw a side for each request, so each is a visitor there.
+  /// The visitors. Without their counts, each request is taken for one visitor.
   ///
   /// @param percent the canary's share
   public VisitorCounts visitors(int percent) {

@@ -51,9 +51,6 @@ public record Certificate(
       new ObjectKind<>("Certificate", "CERTIFICATE", Certificate.class, Access.FULL)
           .filteredBy("source", certificate -> certificate.source.wire(), "given", "acme", "local");
 
-  /// The feature that certificates need.
-  public static final Feature FEATURE = Feature.CERTIFICATES;
-
   public Certificate {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -122,11 +119,6 @@ public record Certificate(
   @Override
   public ObjectKind<Certificate> kind() {
     return KIND;
-  }
-
-  @Override
-  public Feature feature() {
-    return FEATURE;
   }
 
   @Override

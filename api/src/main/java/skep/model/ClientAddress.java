@@ -12,7 +12,7 @@ public enum ClientAddress {
   KEEP,
   /// An address of the node, outside the task's subnets. The default of other commands.
   NODE,
-  /// The gateway of the task's subnet, as before {@link Feature#CLIENT_ADDRESSES}.
+  /// The gateway of the task's subnet, as for all services before skep 0.4.
   GATEWAY;
 
   /// The label of a service, or of its containers, that overrides the default.

@@ -47,13 +47,6 @@ public record Cluster(
     dataPathPort = dataPathPort == 0 ? DEFAULT_PORT : dataPathPort;
   }
 
-  @Override
-  public Feature feature() {
-    boolean hasUsualNetworks =
-        addressPool.equals(DEFAULT_POOL) && subnetSize == 24 && dataPathPort == DEFAULT_PORT;
-    return (hasUsualNetworks ? Feature.NONE : Feature.NETWORKS).and(spec.feature());
-  }
-
   public Cluster withPool(AddressPool pool) {
     return withAddressPool(pool.ranges()).withSubnetSize(pool.subnetSize());
   }

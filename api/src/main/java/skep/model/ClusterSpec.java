@@ -81,33 +81,6 @@ public record ClusterSpec(
     return socketAccess.orElse(SocketAccess.READ);
   }
 
-  /// An older manager would ignore the limit and give workers full access.
-  Feature feature() {
-    boolean isBehindProxy =
-        !ingress.orElse(IngressConfig.DEFAULTS).proxies().equals(TrustedProxies.NONE)
-            || acme.filter(AcmeConfig::skipsHostCheck).isPresent();
-    return (isBehindProxy ? Feature.ROUTE_GUARDS : Feature.NONE).and(featureOfOthers());
-  }
-
-  private Feature featureOfOthers() {
-    if (acme.isPresent()) {
-      return acme.get().externalAccount().isPresent() ? Feature.ACME_BINDING : Certificate.FEATURE;
-    }
-    if (socketAccess.isPresent()) {
-      return Feature.SOCKET_ACCESS;
-    }
-    if (metricsAddress.isPresent()) {
-      return Feature.METRICS_ADDRESS;
-    }
-    if (webhook.isPresent()) {
-      return Webhook.FEATURE;
-    }
-    if (encryptPorts.isPresent()) {
-      return Feature.ENCRYPTED_PORTS;
-    }
-    return workersMay() == WorkerAccess.FULL ? Feature.NONE : Feature.LIMITED_WORKERS;
-  }
-
   /// Settings of Docker's raft log. They are kept for its clients and have no effect: `info` says
   /// so.
   @Json

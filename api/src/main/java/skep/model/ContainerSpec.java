@@ -90,9 +90,6 @@ public record ContainerSpec(
     hooks = Fields.option(hooks).filter(given -> given.all().findAny().isPresent());
   }
 
-  /// Settings that the first versions of skep would drop, or could not read.
-  static final Feature FEATURE = Feature.CONTAINER_OPTIONS;
-
   public static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
   /// See `TaskTransfers.ATTACH_LABEL`.
@@ -115,37 +112,6 @@ public record ContainerSpec(
     return secrets.isEmpty() && configs.isEmpty()
         ? List.of()
         : Stream.<FileReference>concat(secrets.stream(), configs.stream()).toList();
-  }
-
-  /// What managers and nodes must know for this container.
-  Feature feature() {
-    if (hooks.isPresent()) {
-      return Feature.HOOKS;
-    }
-    if (mounts.stream().anyMatch(mount -> ProjectMount.requiredPath(mount).isPresent())) {
-      return Feature.GUARDED_BINDS;
-    }
-    if (SharedNetwork.owner(this).isPresent()) {
-      return Feature.SHARED_NETWORKS;
-    }
-    boolean isNew =
-        options.isPresent()
-            || privileges.isPresent()
-            || openStdin
-            || oomScoreAdj != 0
-            || env.stream().anyMatch(ContainerSpec::isLong)
-            || mounts.stream().anyMatch(Mount::hasOptions)
-            || healthcheck.flatMap(HealthConfig::startInterval).isPresent();
-    if (mounts.stream().anyMatch(ProjectMount::isSecret)) {
-      return Feature.SECRET_TREES;
-    }
-    if (mounts.stream().anyMatch(ProjectMount::needsFeature)) {
-      return Feature.PROJECT_FILES;
-    }
-    if (mounts.stream().anyMatch(mount -> TmpfsOptions.exceedMountApi(mount.tmpfsOptions()))) {
-      return Feature.TMPFS_OPTIONS;
-    }
-    return !files().isEmpty() ? StoredFile.FEATURE : isNew ? FEATURE : Feature.NONE;
   }
 
   private static boolean isLong(String text) {

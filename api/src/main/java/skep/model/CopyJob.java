@@ -52,7 +52,7 @@ public record CopyJob(
     /// Turns the copy into volumes.
     INSTALL,
     DROP,
-    /// Brings the images of the volumes' tasks to the copy's node. Needs [Feature#COPY_IMAGES].
+    /// Brings the images of the volumes' tasks to the copy's node.
     PULL;
 
     public boolean isRound() {

@@ -25,8 +25,7 @@ import skep.text.GoDuration;
 /// @param services those that it changed or waits for, by name
 /// @param reason for the verdict, for people; without values of variables
 /// @param replacedBy the revision that took its place; 0 if none did, or the stack was removed
-/// @param request a hash of the id of the request that began it. Earlier versions drop it without
-///   harm, so it does not raise the log's level
+/// @param request a hash of the id of the request that began it
 /// @param urlCheck present if the verdict depends on the stack's URLs
 @Json
 @RecordBuilder
@@ -157,8 +156,7 @@ public record Deployment(
   /// @param comparison present if the version has served beside the one before it
   /// @param deadline when the start timeout ends for a task that is not ready yet
   /// @param prior the service's state before the release; present if the leader judges the
-  ///   version's crashes, as it does for skep's own commands. Earlier versions drop the field
-  ///   without harm, so it does not raise the log's level
+  ///   version's crashes, as it does for skep's own commands
   @Json
   @RecordBuilder
   public record ServiceRollout(
@@ -281,23 +279,6 @@ public record Deployment(
   @Override
   public String name() {
     return stack;
-  }
-
-  @Override
-  public Feature feature() {
-    if (urlCheck.stream()
-        .flatMap(it -> it.baselines().stream())
-        .anyMatch(UrlCheck.UrlBaseline::hasOutage)) {
-      return Feature.DOWN_URLS;
-    }
-    if (urlCheck.filter(check -> !check.baselines().isEmpty()).isPresent()) {
-      return Feature.RELEASE_EVIDENCE;
-    }
-    boolean hasTrials =
-        urlCheck.isPresent()
-            || services.stream()
-                .anyMatch(each -> each.comparison().isPresent() || each.deadline().isPresent());
-    return hasTrials ? Feature.TRIALS : Feature.DEPLOYMENTS;
   }
 
   @Override

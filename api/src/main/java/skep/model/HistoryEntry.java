@@ -21,8 +21,7 @@ import skep.model.ClusterObject.Version;
 /// @param action `create`, `scale`, `task failed`, `down`; the list is open
 /// @param details what differed, or the causes; for people
 /// @param author of a change, or of the deployment that has this verdict
-/// @param startedAt of the deployment that has this verdict, which is the time of its changes.
-///   Earlier versions drop it without harm, so it does not raise the log's level
+/// @param startedAt of the deployment that has this verdict, which is the time of its changes
 @Json
 @RecordBuilder
 public record HistoryEntry(
@@ -165,11 +164,6 @@ public record HistoryEntry(
   @Override
   public ObjectKind<HistoryEntry> kind() {
     return KIND;
-  }
-
-  @Override
-  public Feature feature() {
-    return Feature.HISTORY;
   }
 
   @Override

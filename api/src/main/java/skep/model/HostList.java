@@ -177,11 +177,6 @@ public record HostList(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.STORED_HOSTS;
-  }
-
-  @Override
   public HostList withVersion(Version version) {
     return new HostList(version, updatedAt, cidr, raftPort, hosts, removed);
   }

@@ -60,11 +60,6 @@ public record KeptImages(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.KEPT_IMAGES;
-  }
-
-  @Override
   public KeptImages withVersion(Version version) {
     return new KeptImages(id, version, updatedAt, images);
   }

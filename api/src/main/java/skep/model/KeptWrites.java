@@ -38,11 +38,6 @@ public record KeptWrites(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.KEPT_WRITES;
-  }
-
-  @Override
   public KeptWrites withVersion(Version version) {
     return new KeptWrites(id, version, updatedAt, name, volumes, changes);
   }

@@ -38,8 +38,7 @@ public final class Limits {
   /// still be able to connect.
   public static final int STRANGERS_PER_ADDRESS_MAX = 32;
 
-  /// Limit of one text in a spec. Versions before {@link Feature} levels cannot read texts over 32
-  /// KiB.
+  /// Limit of one text in a spec.
   public static final int TEXT_BYTES_MAX = 32_000;
 
   /// Limit of one environment variable, which is Linux's own.

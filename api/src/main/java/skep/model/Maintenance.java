@@ -85,11 +85,6 @@ public record Maintenance(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.MAINTENANCE;
-  }
-
-  @Override
   public Maintenance withVersion(Version version) {
     return new Maintenance(id, version, createdAt, updatedAt, scope, spec);
   }

@@ -57,11 +57,6 @@ public record Middleware(
     return id;
   }
 
-  @Override
-  public Feature feature() {
-    return Feature.ROUTE_GUARDS;
-  }
-
   /// Options may hold password hashes and tokens.
   @Override
   public Middleware redacted() {

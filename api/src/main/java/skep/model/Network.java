@@ -37,9 +37,6 @@ public record Network(
           .filteredBy("scope", _ -> "swarm")
           .filteredBy("type", _ -> "custom", "custom", "builtin");
 
-  /// The feature that networks, and objects that refer to one, need.
-  public static final Feature FEATURE = Feature.NETWORKS;
-
   public static final String INGRESS = "ingress";
 
   /// Name of the option that sets the containers' MTU.
@@ -153,11 +150,6 @@ public record Network(
     return Optional.ofNullable(driver.options().get(MTU))
         .filter(text -> text.matches("\\d{3,5}"))
         .map(Integer::valueOf);
-  }
-
-  @Override
-  public Feature feature() {
-    return storedMtu().isPresent() ? Feature.NETWORK_MTU : FEATURE;
   }
 
   @Override

@@ -66,12 +66,6 @@ public record Node(
     hostId = Fields.option(hostId);
   }
 
-  @Override
-  public Feature feature() {
-    return (number == 0 ? Feature.NONE : Network.FEATURE)
-        .and(description.fullDisk().isEmpty() ? Feature.NONE : Feature.FULL_DISKS);
-  }
-
   /// Where other nodes reach this one. A manager advertises its address; a worker's address is that
   /// of its session.
   public String address() {
@@ -238,9 +232,9 @@ public record Node(
   /// @param awaitedUntil the node announced a restart of its daemon and is not marked Down before
   ///   this time
   /// @param copies addresses of other hosts that have this node's certificate, and are refused
-  ///   (skep's field). Earlier versions drop it, so it does not raise the log's level
+  ///   (skep's field)
   /// @param reachedBy name of a manager that reaches this node, which is Down because the leader
-  ///   does not (skep's field). Earlier versions drop it too
+  ///   does not (skep's field)
   @Json
   @RecordBuilder
   public record NodeStatus(

@@ -17,18 +17,14 @@ import java.util.TreeMap;
 /// @param heapBytes heap limit of its daemon (skep's field); absent from earlier versions
 /// @param fullDisk a directory of Docker or skep whose disk has little space or few inodes left
 ///   (skep's field)
-/// @param devices paths below `/dev` (skep's field); empty when unknown. Earlier versions drop it,
-///   so it does not raise the log's level
-/// @param skepVersion with the commit, for people; absent from earlier versions, and while a
-///   manager runs one
+/// @param devices paths below `/dev` (skep's field); empty when unknown
+/// @param skepVersion with the commit, for people
 /// @param shortages the resources that its host is short of, with their use when that began (skep's
-///   field); empty from earlier versions, and while a manager runs one
-/// @param engineOutage why its Docker Engine does not answer (skep's field); absent from earlier
-///   versions, and while a manager runs one
+///   field)
+/// @param engineOutage why its Docker Engine does not answer (skep's field)
 /// @param outdatedManager present if the node was a manager before a recovery or restore, and still
-///   has that log (skep's field); absent from earlier versions, and while a manager runs one
-/// @param bootId the kernel's id of the host's current boot (skep's field); absent from earlier
-///   versions, and while a manager runs one
+///   has that log (skep's field)
+/// @param bootId the kernel's id of the host's current boot (skep's field)
 /// @param healthCheckSeconds how often something asks the node's health path, in steps of 5 s
 ///   (skep's field); absent if nothing does, and whenever `bootId` is
 @Json

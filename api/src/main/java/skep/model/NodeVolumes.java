@@ -18,9 +18,9 @@ import skep.model.Volume.Storage;
 /// @param copies by volume name
 /// @param isOutdated whether the log may have gone back since the report
 /// @param engineId changes when the Engine gets another data root, or loses its data; absent if
-///   unknown. Earlier versions drop it and the next field, so they do not raise the log's level
+///   unknown
 /// @param deleted when this Engine reported the volume of a home as gone, by name
-/// @param rounds of the whole copies in the node's copy store. Earlier versions drop them too
+/// @param rounds of the whole copies in the node's copy store
 @Json
 public record NodeVolumes(
     @Json.Property("ID") String id,
@@ -56,19 +56,13 @@ public record NodeVolumes(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.VOLUMES;
-  }
-
-  @Override
   public NodeVolumes withVersion(Version version) {
     return new NodeVolumes(id, version, updatedAt, copies, isOutdated, engineId, deleted, rounds);
   }
 
   /// A volume in one node's Engine.
   ///
-  /// @param reachesHost whether its options bind a directory or mount a disk of the host. Earlier
-  ///   versions drop it, and the node reports it again, so it does not raise the log's level
+  /// @param reachesHost whether its options bind a directory or mount a disk of the host
   /// @param rounds the record beside the marker; empty if an earlier version wrote the marker
   /// @param isBehind whether the node has found that its claim names a newer copy
   @Json

@@ -38,19 +38,6 @@ public record PortConfig(
     ingress = Fields.option(ingress).filter(options -> !options.equals(IngressOptions.NONE));
   }
 
-  /// What managers and nodes must know for these ports.
-  public static Feature feature(List<PortConfig> ports) {
-    return ports.stream().map(port -> featureOf(port.hostIps)).reduce(Feature.NONE, Feature::and);
-  }
-
-  /// What managers and nodes must know for a port with these addresses.
-  public static Feature featureOf(List<String> hostIps) {
-    if (hostIps.stream().anyMatch(PortConfig::isWildcard)) {
-      return Feature.ADDRESS_FAMILIES;
-    }
-    return hostIps.isEmpty() ? Feature.NONE : Feature.HOST_IPS;
-  }
-
   /// The stored form of a port's addresses: sorted, and without those that a wildcard includes.
   /// Both wildcards together are all addresses, and give an empty list.
   public static List<String> union(List<String> hostIps) {

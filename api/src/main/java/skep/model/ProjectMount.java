@@ -45,8 +45,8 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
         && mount.volumeOptions().get("Labels").get(PATH_LABEL).isPresent();
   }
 
-  /// Whether only a node that knows project files can provide the mount.
-  public static boolean needsFeature(Mount mount) {
+  /// Whether the node fills the mount with project files.
+  public static boolean isProvidedByNode(Mount mount) {
     return isOne(mount) || shippedTree(mount).isPresent();
   }
 

@@ -54,11 +54,6 @@ public record ProjectSource(
   }
 
   @Override
-  public Feature feature() {
-    return author.isEmpty() ? Feature.PROJECT_VARIABLES : Feature.USERS;
-  }
-
-  @Override
   public ProjectSource redacted() {
     return new ProjectSource(id, version, updatedAt, stack, "", author);
   }

@@ -80,11 +80,6 @@ public record ProjectVariables(
   }
 
   @Override
-  public Feature feature() {
-    return authors.isEmpty() ? Feature.PROJECT_VARIABLES : Feature.USERS;
-  }
-
-  @Override
   public ProjectVariables redacted() {
     var names = new TreeMap<>(values);
     names.replaceAll((_, _) -> "");

@@ -20,8 +20,8 @@ import skep.text.Sha256;
 /// @param name under which it was last pushed
 /// @param tags the names that refer to this image in the whole swarm, such as `app:1`
 /// @param variants one for each platform
-/// @param builtTags those of `tags` that `skep up` has set in a swarm without
-///   [Feature#STACK_BUILDS]; they are removed when the image's last use ends
+/// @param builtTags those of `tags` that `skep up` has set before 0.10.0; they are removed when the
+///   image's last use ends
 /// @param heldUntil the image, its built tags and its builds are kept until this time even if
 ///   nothing uses them, because a deployment is under way
 /// @param owners the deployers who have pushed it, and [#ADMINISTRATORS] if one of these has too;
@@ -147,14 +147,6 @@ public record PushedImage(
   @Override
   public ObjectKind<PushedImage> kind() {
     return KIND;
-  }
-
-  @Override
-  public Feature feature() {
-    if (!builds.isEmpty() || !arguments.isEmpty()) {
-      return Feature.STACK_BUILDS;
-    }
-    return owners.isEmpty() ? Feature.PUSHED_IMAGES : Feature.USERS;
   }
 
   @Override

@@ -42,11 +42,6 @@ public record RefusedLogins(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.LOGIN_CHECKS;
-  }
-
-  @Override
   public RefusedLogins withVersion(Version version) {
     return new RefusedLogins(version, updatedAt, keys);
   }

@@ -78,11 +78,6 @@ public record RegistryLogin(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.REGISTRY_LOGINS;
-  }
-
-  @Override
   public RegistryLogin redacted() {
     return new RegistryLogin(id, version, updatedAt, username, "");
   }

@@ -79,11 +79,6 @@ public record RemovedService(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.ORDERED_STOPS;
-  }
-
-  @Override
   public RemovedService withVersion(Version version) {
     return new RemovedService(
         id, version, updatedAt, name, labels, dependencies, virtualIps, isSingle);

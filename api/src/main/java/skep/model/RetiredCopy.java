@@ -17,7 +17,7 @@ import skep.model.ClusterObject.Version;
 /// @param isObsolete whether the node has to delete it
 /// @param divergedAt present if the copy may hold writes that exist nowhere else
 /// @param asOf the time of the copy's data, which for a standby copy is its last round; absent if
-///   unknown. Earlier versions drop the field, so it does not raise the log's level
+///   unknown
 @Json
 public record RetiredCopy(
     @Json.Property("ID") String id,
@@ -69,11 +69,6 @@ public record RetiredCopy(
   @Override
   public String name() {
     return id;
-  }
-
-  @Override
-  public Feature feature() {
-    return divergedAt.isPresent() ? Feature.DIVERGED_DATA : Feature.VOLUME_COPIES;
   }
 
   @Override

@@ -8,8 +8,7 @@ import java.util.Optional;
 /// @param commit of git; empty: none is known
 /// @param isUncommitted whether the files differed from that commit
 /// @param author of the commit; of uncommitted files, the user who deployed them
-/// @param subject the first line of the commit's message. Earlier versions drop it without harm, so
-///   it does not raise the log's level
+/// @param subject the first line of the commit's message
 @Json
 public record RevisionSource(
     @Json.Property("Commit") String commit,

@@ -61,25 +61,6 @@ public final class RouteLabels {
     return !beginningWith(PREFIX, labels).isEmpty();
   }
 
-  /// An older leader could not read a label with newer options, and would leave its requests to
-  /// another route. Guards in Traefik's labels need no feature, since it closes their routes.
-  static Feature feature(SortedMap<String, String> labels) {
-    var options =
-        beginningWith(PREFIX, labels).values().stream()
-            .flatMap(value -> KeyValue.list(value).stream())
-            .map(KeyValue::key)
-            .toList();
-    if (options.stream().anyMatch(ResponseOptions.NAMES::contains)) {
-      return Feature.RESPONSE_OPTIONS;
-    }
-    if (options.contains(GuardOptions.AUTH_COOKIE)) {
-      return Feature.AUTH_COOKIES;
-    }
-    return options.stream().anyMatch(GuardOptions.NAMES::contains)
-        ? Feature.ROUTE_GUARDS
-        : Feature.NONE;
-  }
-
   /// The auth servers that these labels name, without the cost of reading their routes.
   public static List<AuthAddress> authServers(SortedMap<String, String> labels) {
     // Called for all services whenever one gets a task. Traefik's prefix sorts after ours.

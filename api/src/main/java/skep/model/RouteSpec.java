@@ -105,20 +105,6 @@ public record RouteSpec(
             && guards.forwardAuths().containsAll(other.guards.forwardAuths()));
   }
 
-  /// The route for a node with this {@link Feature} level. A node that would ignore the guards gets
-  /// it closed; without the route, another one could take its requests.
-  public RouteSpec forLevel(int level) {
-    var known =
-        level >= Feature.RESPONSE_OPTIONS.level()
-            ? this
-            : withRedirectPath("").withIsCompressed(false).withIsLogged(false);
-    return guards.isEmpty() || level >= Feature.ROUTE_GUARDS.level()
-        ? known
-        : known
-            .withGuards(RouteGuards.NONE)
-            .withClosed("it needs a newer version of skep on this node");
-  }
-
   /// The name of the sticky cookie. Services may share a host name, so the default is different for
   /// each.
   public String cookieOf(String serviceName) {

@@ -29,8 +29,7 @@ import skep.model.TaskSpec.RestartPolicy;
 /// @param scheduleStatus the runs of a job that has a schedule (skep's field)
 /// @param hold present while its template waits for its dependencies (skep's field)
 /// @param addressesSince tasks of an earlier `specVersion` keep {@link ClientAddress#GATEWAY} as
-///   their default; absent: all do (skep's field). Earlier versions drop it and show the gateway
-///   anyway, so it does not raise the log's level
+///   their default; absent: all do (skep's field)
 /// @param confinedAuthServers addresses of forward auth, as `host:port`, that a deployer has
 ///   written: they mean a service of this stack, or nothing (skep's field)
 /// @param replacedImages by a deployed image, the id of the image that another tool has put in its
@@ -296,34 +295,6 @@ public record Service(
         ? template.networkIds()
         : Stream.concat(template.networkIds().stream(), files.stream().map(FileReference::id))
             .toList();
-  }
-
-  @Override
-  public Feature feature() {
-    return (spec.mode().isJob() ? Feature.JOBS : Feature.NONE)
-        .and(schedule().isEmpty() && scheduleStatus.isEmpty() ? Feature.NONE : Feature.SCHEDULES)
-        .and(usesTimeLimit() ? Feature.TIME_LIMITS : Feature.NONE)
-        .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
-        .and(labels().containsKey(ClusterInfo.LABEL) ? Feature.CLUSTERS : Feature.NONE)
-        .and(usesBackupMethods() ? Feature.BACKUP_METHODS : Feature.NONE)
-        .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
-        .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
-        .and(replacedImages.isEmpty() ? Feature.NONE : Feature.REPLACED_IMAGES)
-        .and(taskAddresses().isEmpty() ? Feature.NONE : Feature.OWN_ADDRESSES)
-        .and(
-            taskAddresses().isEmpty() || rules().usesEngineNetworks()
-                ? Feature.NONE
-                : Feature.MEMBER_ADDRESSES)
-        .and(ComposeLabels.isCreated(labels()) ? Feature.CREATED_SERVICES : Feature.NONE)
-        .and(PortConfig.feature(spec.endpointSpec().ports()))
-        .and(openedDatabasePorts.isEmpty() ? Feature.NONE : Feature.DATABASE_PORTS)
-        .and(freedPorts().isEmpty() ? Feature.NONE : Feature.FREED_PORTS)
-        .and(RouteLabels.feature(spec.labels()))
-        .and(
-            RolloutLabels.checkedPath(spec.labels()).isEmpty()
-                ? Feature.NONE
-                : Feature.URL_STATUSES)
-        .and(spec.taskTemplate().feature());
   }
 
   /// The addresses that its only task has as its own, see [VirtualIp#isOfTask].

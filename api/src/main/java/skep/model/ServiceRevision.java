@@ -109,13 +109,6 @@ public record ServiceRevision(
   }
 
   @Override
-  public Feature feature() {
-    return (source.isEmpty() ? Feature.REVISIONS : Feature.STACK_ORIGINS)
-        .and(isTrusted() ? Feature.NONE : Feature.TRIALS)
-        .and(isBad() ? Feature.BAD_RELEASES : Feature.NONE);
-  }
-
-  @Override
   public ServiceRevision withVersion(Version version) {
     return ServiceRevisionBuilder.With.super.withVersion(version);
   }

@@ -44,11 +44,6 @@ public record SlotHostnames(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.SLOT_HOSTNAMES;
-  }
-
-  @Override
   public SlotHostnames withVersion(Version version) {
     return new SlotHostnames(id, version, updatedAt, serviceId, adopted);
   }

@@ -40,11 +40,6 @@ public record SlotNodes(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.VOLUMES;
-  }
-
-  @Override
   public SlotNodes withVersion(Version version) {
     return new SlotNodes(id, version, updatedAt, slots);
   }

@@ -14,8 +14,7 @@ import skep.model.ClusterObject.Version;
 /// @param id the stack's name
 /// @param source of the last deployment that changed a service
 /// @param inPlace present if the project's directory is bound on a node, and not copied
-/// @param hostData in a deployment, absent keeps what is stored. Earlier versions drop it without
-///   harm, so it does not raise the log's level
+/// @param hostData in a deployment, absent keeps what is stored
 @Json
 public record StackOrigin(
     @Json.Property("ID") String id,
@@ -134,11 +133,6 @@ public record StackOrigin(
   @Override
   public String name() {
     return id;
-  }
-
-  @Override
-  public Feature feature() {
-    return inPlace.isPresent() ? Feature.IN_PLACE : Feature.STACK_ORIGINS;
   }
 
   @Override

@@ -67,11 +67,6 @@ public record Standby(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.VOLUME_COPIES;
-  }
-
-  @Override
   public Standby withVersion(Version version) {
     return StandbyBuilder.With.super.withVersion(version);
   }

@@ -11,9 +11,6 @@ import skep.model.TaskSpec.LogDriver;
 /// of a secret.
 public sealed interface StoredFile extends ClusterObject {
 
-  /// The feature that secrets and configs need.
-  Feature FEATURE = Feature.STORED_FILES;
-
   FileSpec spec();
 
   @Override
@@ -29,11 +26,6 @@ public sealed interface StoredFile extends ClusterObject {
 
   /// The same object as events keep it.
   StoredFile withoutData();
-
-  @Override
-  default Feature feature() {
-    return FEATURE;
-  }
 
   @Override
   default String name() {
@@ -309,11 +301,6 @@ public sealed interface StoredFile extends ClusterObject {
     @Override
     public String name() {
       return spec.name();
-    }
-
-    @Override
-    public Feature feature() {
-      return FEATURE;
     }
 
     @Override

@@ -317,21 +317,6 @@ public record Task(
   }
 
   @Override
-  public Feature feature() {
-    var feature = spec.feature().and(PortConfig.feature(endpoint.ports()));
-    if (order.isPresent() || !status.manual().equals(ManualState.NONE)) {
-      feature = feature.and(Feature.STOPPED_CONTAINERS);
-    }
-    if (ignoresCluster.isPresent()) {
-      feature = feature.and(Feature.CLUSTERS);
-    }
-    if (status.restarts().count() > 0) {
-      feature = feature.and(Feature.LOCAL_RESTARTS);
-    }
-    return stopTimeout.isPresent() ? feature.and(Feature.STOP_TIMEOUTS) : feature;
-  }
-
-  @Override
   public String reason() {
     return status.err().isEmpty() ? status.message() : status.err();
   }
@@ -347,8 +332,8 @@ public record Task(
   /// @param timestamp of the observation, by the observer's clock
   /// @param message current activity
   /// @param err why the task failed or waits; empty otherwise
-  /// @param storedCause see [#cause] (skep's field). Earlier versions drop it, and the texts then
-  ///   stand in for it, so it does not raise the log's level
+  /// @param storedCause see [#cause] (skep's field). In a status that was stored without it, the
+  ///   texts stand in
   @Json
   @RecordBuilder
   public record TaskStatus(
@@ -455,14 +440,10 @@ public record Task(
   /// The container of a task.
   ///
   /// @param exitCode valid after the task has ended
-  /// @param image see [Task#image] (skep's field). Earlier versions drop it, which only costs a
-  ///   restart when the service gets a digest, so it does not raise the log's level
-  /// @param probe see [Task#probe] (skep's field). Earlier versions drop it, and stop an old task
-  ///   without it, so it does not raise the log's level
-  /// @param oomKills see [Task#oomKills] (skep's field). It only informs, so it does not raise the
-  ///   log's level
-  /// @param unhealthy see [Task#unhealthy] (skep's field). Under an earlier leader the node stops
-  ///   such a task, so it does not raise the log's level
+  /// @param image see [Task#image] (skep's field)
+  /// @param probe see [Task#probe] (skep's field)
+  /// @param oomKills see [Task#oomKills] (skep's field)
+  /// @param unhealthy see [Task#unhealthy] (skep's field)
   /// @param name in the engine, unless that is the task's name with its id (skep's field). It only
   ///   informs, like the next
   /// @param takenName the name that it should have, and that another container has (skep's field)

@@ -32,15 +32,6 @@ public record TaskCause(
         .orElse(CauseKind.OTHER);
   }
 
-  /// Returns the feature that all managers must support before this cause is stored.
-  public Feature feature() {
-    return switch (kind()) {
-      case KILLED -> Feature.KILLED_TASKS;
-      case NOT_LISTENING -> Feature.WITHHELD_TASKS;
-      default -> Feature.TASK_CAUSES;
-    };
-  }
-
   boolean isKnown() {
     return kind().wire.equals(name);
   }

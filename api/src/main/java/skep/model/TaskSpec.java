@@ -56,19 +56,6 @@ public record TaskSpec(
     return networks.stream().filter(NetworkTarget::isLocal).toList();
   }
 
-  /// What managers and nodes must know for this spec.
-  public Feature feature() {
-    return (networks.isEmpty() ? Feature.NONE : Feature.NETWORKS)
-        .and(hasFixedAddress() ? Feature.FIXED_ADDRESSES : Feature.NONE)
-        .and(localNetworks().isEmpty() ? Feature.NONE : Feature.LOCAL_NETWORKS)
-        .and(resources.isNew() ? Feature.CONTAINER_OPTIONS : Feature.NONE)
-        .and(
-            PushedImage.idIn(containerSpec.image()).isEmpty()
-                ? Feature.NONE
-                : Feature.PUSHED_IMAGES)
-        .and(containerSpec.feature());
-  }
-
   /// Whether both ask for the same container, even if one spells out defaults, has lists in another
   /// order, or has other standby settings on its volumes.
   public boolean isEquivalent(TaskSpec other) {

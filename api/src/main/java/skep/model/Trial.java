@@ -70,16 +70,6 @@ public record Trial(
   }
 
   @Override
-  public Feature feature() {
-    if (!healthyMembers.isEmpty()) {
-      return Feature.CLUSTER_RELEASES;
-    }
-    return comparison.flatMap(Comparison::admitted).isPresent()
-        ? Feature.RELEASE_EVIDENCE
-        : Feature.TRIALS;
-  }
-
-  @Override
   public Trial withVersion(Version version) {
     return TrialBuilder.With.super.withVersion(version);
   }

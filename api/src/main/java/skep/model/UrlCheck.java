@@ -48,8 +48,7 @@ public record UrlCheck(
   ///   release had broken it
   /// @param failure of the leader's requests to the tasks that serve, until one gets a good
   ///   response; for people
-  /// @param response the URL's response under the last release that succeeded, if that is known.
-  ///   Earlier versions drop the field without harm, so it does not raise the log's level
+  /// @param response the URL's response under the last release that succeeded, if that is known
   @Json
   @RecordBuilder
   public record UrlBaseline(

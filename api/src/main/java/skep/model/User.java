@@ -79,11 +79,6 @@ public record User(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.USERS;
-  }
-
-  @Override
   public User withVersion(Version version) {
     return new User(id, version, updatedAt, role, keys, grants);
   }

@@ -127,16 +127,6 @@ public record Volume(
         : "home on " + String.join(", ", homes.stream().map(Home::nodeName).toList());
   }
 
-  @Override
-  public Feature feature() {
-    if (homes.stream().anyMatch(home -> home.pausedAt().isPresent())) {
-      return Feature.REPLACED_VOLUMES;
-    }
-    return setAside.stream().anyMatch(copy -> copy.divergedAt().isPresent())
-        ? Feature.DIVERGED_DATA
-        : Feature.VOLUMES;
-  }
-
   /// Without the values of driver options, which may hold the password of a file server.
   @Override
   public Volume redacted() {

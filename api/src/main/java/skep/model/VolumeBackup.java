@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
@@ -87,29 +86,6 @@ public record VolumeBackup(
   }
 
   @Override
-  public Feature feature() {
-    return Stream.concat(
-            plan.stream().map(BackupPlan::feature), run.stream().map(BackupRun::feature))
-        .reduce(featureOfRecord(), Feature::and);
-  }
-
-  private Feature featureOfRecord() {
-    if (id.equals(OF_SWARM)) {
-      return Feature.STATE_BACKUPS;
-    }
-    if (id.startsWith(FILE_PREFIX)) {
-      return Feature.FILE_BACKUPS;
-    }
-    boolean isChecked =
-        retention.isPresent()
-            || verification.isPresent()
-            || plan.flatMap(BackupPlan::verify).isPresent()
-            || run.filter(it -> it.verify().isPresent() || it.plan().verify().isPresent())
-                .isPresent();
-    return isChecked ? Feature.BACKUP_CHECKS : Feature.VOLUME_BACKUPS;
-  }
-
-  @Override
   public VolumeBackup withVersion(Version version) {
     return VolumeBackupBuilder.With.super.withVersion(version);
   }
@@ -163,11 +139,6 @@ public record VolumeBackup(
       step = Fields.text(step);
       verify = Fields.option(verify);
       restic = Fields.option(restic);
-    }
-
-    /// Returns the feature that the managers and the run's node must support for this run.
-    public Feature feature() {
-      return restic.isPresent() ? Feature.RESTIC_RUNS : plan.feature();
     }
 
     public boolean isBackup() {

@@ -85,11 +85,6 @@ public record VolumeMove(
   }
 
   @Override
-  public Feature feature() {
-    return Feature.VOLUME_COPIES;
-  }
-
-  @Override
   public VolumeMove withVersion(Version version) {
     return VolumeMoveBuilder.With.super.withVersion(version);
   }

@@ -42,11 +42,6 @@ public record WebAuthority(
   }
 
   @Override
-  public Feature feature() {
-    return Certificate.FEATURE;
-  }
-
-  @Override
   public WebAuthority redacted() {
     return of(updatedAt, certificatePem, "");
   }

@@ -31,8 +31,6 @@ public record Webhook(
   public static final ObjectKind<Webhook> KIND =
       new ObjectKind<>("Webhook", "WEBHOOK", Webhook.class, Access.HIDDEN);
 
-  public static final Feature FEATURE = Feature.WEBHOOKS;
-
   public static final String ID = "webhook";
 
   /// The event of the first notice, which shows that notices arrive.
@@ -122,11 +120,6 @@ public record Webhook(
   @Override
   public String name() {
     return id;
-  }
-
-  @Override
-  public Feature feature() {
-    return FEATURE;
   }
 
   @Override

@@ -20,10 +20,6 @@ import skep.model.VolumeInfo;
 public record ProjectData(
     Optional<ProjectBackup> settings, List<DataItem> items, List<DataUse> uses) {
 
-  /// Why the swarm does not list a file that needs backups.
-  public static final String FILES_NEED_UPGRADE =
-      "a backup of a single file needs a newer skep on its node and on all managers";
-
   /// What holds the data, as far as the specs and the swarm's volumes tell.
   public enum DataKind {
     /// A volume on one node's disk.

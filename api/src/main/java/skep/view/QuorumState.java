@@ -56,7 +56,6 @@ public enum QuorumState {
   /// The state of a group with a leader.
   ///
   /// @param sinceWrite time since the last acknowledged write; empty when unknown, as on followers
-  ///   and from leaders of earlier versions
   public static QuorumState led(Quorum quorum, Optional<Duration> sinceWrite) {
     if (!quorum.isHeld()) {
       return NO_QUORUM;

@@ -361,8 +361,8 @@ public final class ProjectCheck {
             .findFirst();
     var waiting = health.flatMap(SwarmStatus.ReportedHealth::waitingNotices);
     if (health.isEmpty()) {
-      var why = staleness(swarm).orElse("the managers need a newer skep to report this");
-      sheet.unknown(StatusTopic.ALERTS, why, "skep bootstrap apply");
+      var why = staleness(swarm).orElse("no manager has reported them");
+      sheet.unknown(StatusTopic.ALERTS, why, "skep swarm status");
     } else if (failure.isPresent()) {
       sheet.add(StatusTopic.ALERTS, "", FAILING, failure.get().text(), SET_WEBHOOK);
     } else if (waiting.isEmpty()) {

@@ -12,9 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
-import skep.model.Feature;
 import skep.model.ModelJson;
-import skep.model.PortConfig;
 import skep.model.ServiceSpec;
 import skep.model.TmpfsOptions;
 import skep.text.JsonText;
@@ -59,7 +57,6 @@ final class PortsAndTmpfsTest {
     assertThat(ports)
         .extracting(port -> port.hostIps() + " " + port.published())
         .containsExactly(expected.split("; "));
-    assertThat(PortConfig.feature(ports)).isEqualTo(Feature.HOST_IPS);
   }
 
   @ParameterizedTest
@@ -86,8 +83,6 @@ final class PortsAndTmpfsTest {
     assertThat(ports)
         .extracting(port -> port.hostIps() + " " + port.published())
         .containsExactly(expected.split("; "));
-    assertThat(PortConfig.feature(ports))
-        .isEqualTo(expected.startsWith("[]") ? Feature.NONE : Feature.ADDRESS_FAMILIES);
   }
 
   @ParameterizedTest
@@ -124,19 +119,17 @@ final class PortsAndTmpfsTest {
       delimiter = '|',
       textBlock =
           """
-          /t | '' | false
-          /t:rw,size=1k,mode=1777 | size=1024,mode=1777 | false
-          /t:exec | exec | false
-          /t:exec,uid=1000,mode=700 | mode=700,exec,uid=1000 | true
-          /t:ro,nosuid,gid=5,size=10%,nr_inodes=1k,mode=0 | nosuid,gid=5,size=10%,nr_inodes=1k,mode=0,ro | true
+          /t | ''
+          /t:rw,size=1k,mode=1777 | size=1024,mode=1777
+          /t:exec | exec
+          /t:exec,uid=1000,mode=700 | mode=700,exec,uid=1000
+          /t:ro,nosuid,gid=5,size=10%,nr_inodes=1k,mode=0 | nosuid,gid=5,size=10%,nr_inodes=1k,mode=0,ro
           """)
-  void a_tmpfs_keeps_its_options(String given, String expected, boolean isNew)
-      throws ComposeException {
+  void a_tmpfs_keeps_its_options(String given, String expected) throws ComposeException {
     var template = service("tmpfs: ['" + given + "']").taskTemplate();
     var mount = template.containerSpec().mounts().getFirst();
 
     assertThat(mount.target()).isEqualTo("/t");
     assertThat(TmpfsOptions.text(mount.tmpfsOptions(), mount.readOnly())).isEqualTo(expected);
-    assertThat(template.feature().equals(Feature.TMPFS_OPTIONS)).isEqualTo(isNew);
   }
 }

@@ -81,7 +81,6 @@ class ContainerOptionTest {
             "{\"SkepOptions\":{\"Privileged\":false,\"Devices\":[],\"StorageOpt\":{\"a\":\"\"}}}");
 
     assertThat(spec.options()).isEqualTo(Value.nothing());
-    assertThat(spec.feature()).isEqualTo(Feature.NONE);
     assertThat(ModelJson.write(spec)).doesNotContain("SkepOptions");
   }
 }

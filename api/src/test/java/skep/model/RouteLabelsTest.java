@@ -184,15 +184,6 @@ class RouteLabelsTest {
   }
 
   @Test
-  void response_options_need_managers_and_nodes_that_know_them() {
-    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,hsts")))
-        .isEqualTo(Feature.RESPONSE_OPTIONS);
-    assertThat(
-            RouteLabels.route("a.test", "redirect=b.test/c,compress,access-log,hsts").forLevel(47))
-        .isEqualTo(RouteLabels.route("a.test", "redirect=b.test,hsts"));
-  }
-
-  @Test
   void a_password_file_without_users_is_refused() {
     assertThatThrownBy(
             () -> RouteFlag.parse("host=a.test,target=80,auth=f", _ -> List.of("# nobody")))
@@ -465,14 +456,6 @@ class RouteLabelsTest {
         RouteLabels.read(labels(ofTraefik("r.rule=Host(`a.test`) & r.middlewares=m@file")), shared);
 
     assertThat(read.routes().getFirst().closed()).contains("chain");
-  }
-
-  @Test
-  void only_own_labels_with_guards_need_newer_managers() {
-    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,allow=::1")))
-        .isEqualTo(Feature.ROUTE_GUARDS);
-    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,auth=a:b")))
-        .isEqualTo(Feature.NONE);
   }
 
   private static SortedMap<String, String> imported(String name, String option, String value) {

@@ -297,8 +297,7 @@ final class ClientAddressTest {
     softly.assertThat(tasks.id(2, "family_mesh")).isEqualTo(container);
     softly
         .assertThat(skep.shell(2, "find /var/lib/skep -name 'ingress.json*' -printf %f").ok())
-        .as("a table that earlier releases do not read")
-        .isEqualTo("ingress.json.level-45");
+        .isEqualTo("ingress.json");
   }
 
   @Test

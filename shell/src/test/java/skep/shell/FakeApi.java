@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
@@ -33,12 +32,12 @@ public final class FakeApi implements Api {
           Map.entry("GET /skep/ingress", "[]"),
           Map.entry("GET /skep/logins", "[]"),
           Map.entry("GET /skep/maintenance", "[]"),
-Map.entry("GET /skep/networks", "[]"),
+          Map.entry("GET /skep/networks", "[]"),
           Map.entry("GET /skep/networks/problems", "[]"),
           Map.entry("GET /skep/routes", "[]"),
           Map.entry("GET /skep/saved-logs", "[]"),
-Map.entry("GET /skep/stack-origins", "[]"),
-Map.entry("GET /skep/stats/incidents", "[]"),
+          Map.entry("GET /skep/stack-origins", "[]"),
+          Map.entry("GET /skep/stats/incidents", "[]"),
           Map.entry("GET /skep/volumes", "[]"),
           Map.entry("POST /skep/images/resolve", "[]"),
           Map.entry("POST /skep/registry-check", "{}"));

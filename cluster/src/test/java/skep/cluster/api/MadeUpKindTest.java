@@ -20,6 +20,8 @@ import skep.base.testing.Await;
 import skep.client.SwarmEvent;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.users.UserEndpoints.LoginAccount;
+import skep.core.access.Caller;
+import skep.core.requests.CheckedRequests;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
@@ -140,16 +142,23 @@ class MadeUpKindTest {
         new Draft(
             ClusterState.of(
                 1, Feature.OLDEST_LEVEL, List.of(StoredObjects.cluster(), old, worker)));
-    var handler = new ControlHandler(draft, Instant.EPOCH, () -> "id", manager.group());
     var request = new ControlRequest.StoreResult(List.of(Moon.of("m3", "callisto", "blue")));
 
-    assertThatThrownBy(() -> handler.handle(request))
-        .hasMessageEndingWith("a blue moon needs a newer version of skep on old");
+    assertThatThrownBy(() -> handle(request, draft))
+        .hasMessageEndingWith("a blue moon needs skep 0.11.0 on old");
     assertThat(draft.batch().level()).isEqualTo(Feature.OLDEST_LEVEL);
 
     draft.put(old.withDescription(previous.withLevel(Feature.LEVEL)));
-    handler.handle(request);
+    handle(request, draft);
     assertThat(draft.batch().level()).isEqualTo(Feature.LEVEL);
+  }
+
+  private void handle(ControlRequest request, Draft draft) {
+    new CheckedRequests(draft.state(), Caller.OPERATOR, Instant.EPOCH)
+        .handle(
+            request,
+            draft,
+            own -> new ControlHandler(own, Instant.EPOCH, () -> "id", manager.group()));
   }
 
   @Test

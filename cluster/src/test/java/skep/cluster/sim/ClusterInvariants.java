@@ -11,8 +11,6 @@ import skep.core.routing.IngressRouter;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
-import skep.model.Feature;
-import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;

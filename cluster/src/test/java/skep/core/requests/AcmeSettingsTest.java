@@ -17,7 +17,6 @@ import skep.model.Certificate.CertificateSource;
 import skep.model.Cluster;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.ExternalAccount;
-import skep.model.Feature;
 import skep.model.ModelJson;
 
 class AcmeSettingsTest {
@@ -33,7 +32,6 @@ class AcmeSettingsTest {
   void the_key_is_stored_apart_and_survives_settings_that_are_sent_back() {
     var cluster = update(CA, "kid", "secret+/");
     assertThat(ModelJson.write(cluster.spec())).contains("kid").doesNotContain("secret");
-    assertThat(cluster.feature()).isEqualTo(Feature.ACME_BINDING);
 
     update(CA, "kid", "");
     assertThat(pending().map(AcmeBinding::hmacKey)).contains("secret-_");

@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.base.Hashes;
 import skep.client.StackState;
-import skep.core.canary.Trials;
 import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.revisions.RevisionKeeper;
 import skep.core.revisions.RevisionTrust;

@@ -42,7 +42,7 @@ import skep.view.TaskHealth;
 ///
 /// On the leader, [DeploymentKeeper] creates a judge for each changed service of a running
 /// deployment and calls [#judge]. Clients use the same class when they wait for a change of a
-/// single service, or when the managers are too old to store deployments.
+/// single service.
 ///
 /// Rules:
 ///

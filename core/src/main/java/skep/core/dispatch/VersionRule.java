@@ -21,9 +21,6 @@ import skep.model.StatusTexts;
 /// - A newer program is never refused, because only it knows how old its peers may be.
 /// - Each refusal names both versions and the next step. A result is empty if nothing is refused.
 public final class VersionRule {
-  /// The header in which a client sends its version, and the daemon responds with its own.
-  public static final String HEADER = "Skep-Version";
-
   private VersionRule() {}
 
   public static boolean isTooOld(int level) {

@@ -26,12 +26,15 @@ import skep.core.volumes.TypedMount;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
+import skep.model.Feature;
 import skep.model.Limits;
+import skep.model.Node;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.SkepVersion;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
@@ -117,8 +120,30 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
             : Optional.empty();
     // It reaches only the tasks of services that the caller was allowed to change.
     StopTimeouts.store(before, actions, stopTimeout, own);
-    own.batch().actions().forEach(draft::add);
+    var writes = own.batch().actions();
+    for (var write : writes) {
+      if (write instanceof StoreAction.Put(var object)) {
+        requireKnown(own.state(), object.feature());
+      }
+    }
+    writes.forEach(draft::add);
     return new Handled(result, actions);
+  }
+
+  /// @throws ControlException naming the managers whose version of skep does not know `feature`
+  private static void requireKnown(ClusterState state, Feature feature) {
+    var older = state.managersWithout(feature).stream().map(Node::name).sorted().toList();
+    if (!older.isEmpty()) {
+      throw ControlException.rpc(
+              Kind.PRECONDITION,
+              "%s needs skep %s on %s"
+                  .formatted(
+                      feature.name(),
+                      SkepVersion.ofLevel(feature.level()),
+                      String.join(", ", older)))
+          .withHint(
+              "upgrade these managers with `skep bootstrap apply`; demote one that will not come back");
+    }
   }
 
   /// Checks the rights of a deployer that must be checked before the request is validated.

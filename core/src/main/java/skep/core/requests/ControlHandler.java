@@ -1,7 +1,5 @@
 package skep.core.requests;
 
-import static java.util.stream.Collectors.joining;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +25,6 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Deployment.DeploymentCause;
-import skep.model.Feature;
 import skep.model.HostList;
 import skep.model.Limits;
 import skep.model.ModelJson;
@@ -215,7 +212,6 @@ public final class ControlHandler {
   private String storeResult(List<ClusterObject> objects) {
     cluster();
     for (var object : objects) {
-      allManagersKnow(object.feature());
       var stored = draft.state().object(object.kind(), object.id());
       inSequence(object.version().index(), stored.map(ClusterObject::version).orElse(Version.NONE));
       if (object instanceof Certificate given
@@ -406,19 +402,6 @@ public final class ControlHandler {
             .map(AttachedContainer::name)
             .toList();
     return "container%s %s on ".formatted(names.size() > 1 ? "s" : "", String.join(", ", names));
-  }
-
-  /// @throws ControlException naming the managers whose version of skep does not know `feature`
-  private void allManagersKnow(Feature feature) {
-    var without = draft.state().managersWithout(feature);
-    if (!without.isEmpty()) {
-      throw ControlException.rpc(
-              Kind.PRECONDITION,
-              "%s needs a newer version of skep on %s"
-                  .formatted(
-                      feature.name(), without.stream().map(Node::name).collect(joining(", "))))
-          .withHint("upgrade these managers first; demote one that will not come back");
-    }
   }
 
   private MiddlewareRequests middlewares() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import skep.core.SampleRecords;
 import skep.core.volumes.UsedTrees;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.core.SampleRecords;
-import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.Node.NodeState;
 import skep.model.ScheduleStatus;

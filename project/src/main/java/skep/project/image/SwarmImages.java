@@ -9,8 +9,6 @@ import skep.client.PushedImages.ImageUse;
 import skep.common.ImagesApi;
 import skep.common.NodesApi;
 import skep.common.PlanContext;
-import skep.common.ProjectContext;
-import skep.model.Feature;
 import skep.model.Node;
 import skep.model.NodeAbility;
 import skep.model.PushedImage;

@@ -162,8 +162,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   ///
   /// @throws HostException for a failure that a retry may resolve
   /// @throws UserError if the swarm refuses
-  void keepHomes(RemoteHost manager, OtherSide other, boolean isDry)
-      throws HostException {
+  void keepHomes(RemoteHost manager, OtherSide other, boolean isDry) throws HostException {
 
     answer(() -> {
       try {

@@ -29,8 +29,6 @@ import skep.bootstrap.host.Script;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.Work;
-import skep.client.OtherSide;
-import skep.common.UserError;
 
 class SwarmOverSshTest {
   @Test

@@ -99,10 +99,6 @@ public final class ChangeResource implements Resource {
   }
 
   private static String beginning(DashRows rows, ChangeHistory history) {
-    if (!history.waitsFor().isEmpty()) {
-      return "nothing is recorded until %s has a newer skep"
-          .formatted(String.join(", ", history.waitsFor()));
-    }
     if (history.omitted() > 0) {
       return "%d older entries: `skep changes` shows them".formatted(history.omitted());
     }

@@ -15,10 +15,10 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
 import skep.base.Failures;
+import skep.client.ApiClient;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
-import skep.core.dispatch.VersionRule;
 import skep.model.SkepVersion;
 
 /// Writes responses, blocking, on the request's virtual thread. Closing it ends the streams.
@@ -42,7 +42,7 @@ final class Responder implements AutoCloseable {
     to.setStatus(from.status());
     from.headers().forEach((name, value) -> to.getHeaders().put(name, value));
     // This replaces the version in a response that another manager has made.
-    to.getHeaders().put(VersionRule.HEADER, SkepVersion.CURRENT.toString());
+    to.getHeaders().put(ApiClient.VERSION, SkepVersion.CURRENT.toString());
     switch (from.body()) {
       case Body.Text(var text, var type) -> {
         if (!text.isEmpty()) {

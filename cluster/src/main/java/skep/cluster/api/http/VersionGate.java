@@ -2,6 +2,7 @@ package skep.cluster.api.http;
 
 import java.util.Optional;
 import org.eclipse.jetty.server.Request;
+import skep.client.ApiClient;
 import skep.cluster.api.ApiResponse;
 import skep.core.dispatch.VersionRule;
 import skep.core.requests.ControlException;
@@ -24,7 +25,7 @@ final class VersionGate extends ResponseHandler {
   }
 
   private static Optional<String> refusal(Request request) {
-    return Optional.ofNullable(request.getHeaders().get(VersionRule.HEADER))
+    return Optional.ofNullable(request.getHeaders().get(ApiClient.VERSION))
         .flatMap(VersionRule::clientRefusal);
   }
 }

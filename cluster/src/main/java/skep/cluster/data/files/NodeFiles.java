@@ -162,7 +162,7 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   }
 
   private static boolean hasProjectFiles(Task task) {
-    return task.spec().containerSpec().mounts().stream().anyMatch(ProjectMount::needsFeature);
+    return task.spec().containerSpec().mounts().stream().anyMatch(ProjectMount::isProvidedByNode);
   }
 
   @Override

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ReportedProblem;
 import skep.client.RouteInfo;
 import skep.cluster.manager.jobs.RouteOnsets;
-import skep.core.deployments.Deployments;
 import skep.core.notices.NoticeReconciler;
 import skep.core.notices.NoticeReconciler.TroubleChange;
 import skep.core.reconcile.World;
@@ -36,8 +35,6 @@ import skep.model.RouteSpec.Match;
 import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec.UpdateConfig;
-import skep.model.UrlBaselineBuilder;
-import skep.model.UrlCheck;
 import skep.model.VolumeInfo;
 import skep.model.Webhook;
 import skep.view.Problem;
@@ -267,18 +264,5 @@ final class RouteBlameTest {
 
     assertThat(seconds).isEqualTo(delay);
     assertThat(webhook.waiting().getFirst().text()).contains("6 of the last 24 requests failed");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"false, 46", "true, 47"})
-  void a_url_that_is_down_needs_managers_that_know_it(boolean isDown, int level) {
-    var url =
-        UrlBaselineBuilder.builder().url("http://a.test").requests(1).build().withWasDown(isDown);
-    var check = UrlCheck.of(List.of(), Duration.ZERO).withBaselines(List.of(url));
-
-    var deployment =
-        Deployments.of(world.state(), "shop").getLast().withUrlCheck(Optional.of(check));
-
-    assertThat(deployment.feature().level()).isEqualTo(level);
   }
 }
