@@ -51,7 +51,7 @@ public record MountSources(
 
     /// Whether the node may respond to a second request.
     public boolean mayRecover() {
-      return !List.of("", NOT_READY, TOO_OLD).contains(error);
+      return !List.of("", NOT_READY).contains(error);
     }
 
     public Optional<HostPath> at(String path) {

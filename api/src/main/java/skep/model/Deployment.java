@@ -261,7 +261,7 @@ public record Deployment(
     return "%s%s %s %s"
         .formatted(
             verdict.wire().replace('-', ' '),
-            replacedBy == 0 ? "" : " by revision " + replacedBy,
+            replacedBy == 0 ? "" : " by release " + replacedBy,
             verdict == DeploymentVerdict.SUCCEEDED ? "in" : "after",
             GoDuration.format(Duration.ofSeconds(seconds)));
   }

@@ -78,13 +78,10 @@ public final class StatusTexts {
 
   private StatusTexts() {}
 
-  /// A leader's sentence about a release, for a screen that also shows the verdict. Programs get
-  /// the sentence as it is.
-  public static String forPerson(String sentence) {
-    return sentence
-        .replaceAll(RESTORED + "(" + ROLLED_BACK + "(: | due to ))?", "")
-        .replaceAll("failure or early termination of task \\w+", "a new task failed or ended early")
-        .replaceAll("(replaced by|created after|has run since|if that) revision ", "$1 release ");
+  /// Shortens Docker's words for an update that a task has failed.
+  public static String withoutTaskId(String updateMessage) {
+    return updateMessage.replaceFirst(
+        "failure or early termination of task \\w+", "a new task failed or ended early");
   }
 
   public static boolean hasNodeLeft(String nodeMessage) {

@@ -217,7 +217,7 @@ public record Volume(
   /// @param isInDoubt whether the log went back, and a node that has not reported since may have a
   ///   higher generation
   /// @param release present while the operator may replace the data. Without it the guard stays
-  ///   closed, so it does not raise the log's level
+  ///   closed
   /// @param replacement the last one that was accepted
   @Json
   @RecordBuilder

@@ -5,7 +5,6 @@ import skep.base.Internal;
 import skep.model.Cluster;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
-import skep.model.StatusTexts;
 
 /// An entry of the history in words, the same in every interface.
 @Internal
@@ -30,12 +29,9 @@ public final class HistoryText {
     };
   }
 
-  /// The [#details] for a screen: without digests, and in the words of releases.
+  /// The [#details] for a screen, without digests.
   public static List<String> shortDetails(HistoryEntry entry) {
-    return details(entry).stream()
-        .map(DifferenceText::withoutDigests)
-        .map(StatusTexts::forPerson)
-        .toList();
+    return details(entry).stream().map(DifferenceText::withoutDigests).toList();
   }
 
   /// Only those of a change are a difference. A failure's may be anything that a task printed.

@@ -126,7 +126,7 @@ public final class ProjectCheck {
     }
     var deployment = revision.deployment().get();
     var result = deployment.outcome() + details(deployment) + deadline(deployment) + serving;
-    text += screen.isPresent() ? "; " + StatusTexts.forPerson(result) : ": " + result;
+    text += (screen.isPresent() ? "; " : ": ") + result;
     if (screen.isPresent()
         && (deployment.verdict() == Deployment.DeploymentVerdict.ROLLED_BACK
             || StatusTexts.isWithoutPort(deployment.reason()))) {

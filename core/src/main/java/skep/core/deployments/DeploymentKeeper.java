@@ -26,6 +26,7 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Limits;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlOutcome;
 
@@ -254,7 +255,17 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     return deciding.stream()
         .flatMap(phase -> services.stream().filter(each -> each.phase() == phase))
         .min(Comparator.comparing(ServiceRollout::isOptional))
-        .map(each -> each.name() + ": " + each.reason())
+        .map(each -> each.name() + ": " + withoutVerdict(each))
         .orElse("");
+  }
+
+  /// Returns the reason of a rollout without the words for a rollback, which the verdict already
+  /// has, and without the task id of Docker's message.
+  private static String withoutVerdict(ServiceRollout rollout) {
+    var reason =
+        rollout.phase() == RolloutPhase.ROLLED_BACK
+            ? RolloutJudge.cause(rollout)
+            : rollout.reason();
+    return StatusTexts.withoutTaskId(reason);
   }
 }

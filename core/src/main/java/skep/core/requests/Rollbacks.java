@@ -66,7 +66,7 @@ public final class Rollbacks {
       target.ifPresent(_ -> returned.add(service.name()));
       if (target.isEmpty()) {
         warnings.add(
-            "%1$s was created after revision %2$d and stays; `skep service rm %1$s` removes it"
+            "%1$s was created after release %2$d and stays; `skep service rm %1$s` removes it"
                 .formatted(service.name(), request.number()));
       } else if (!Revisions.difference(before, service.spec(), kept.orElseThrow()).isEmpty()
           || service.replacedImage(target.get().taskTemplate()).isPresent()) {
@@ -89,7 +89,7 @@ public final class Rollbacks {
     if (request.isStack() && !changes.isEmpty()) {
       for (var migration : new Releases(history).migrationsSince(request.number())) {
         warnings.add(
-            "%s has run since revision %d, and a rollback does not undo what it did to the data; if that revision fails with this data, `--to %d` undoes the rollback"
+            "%s has run since release %d, and a rollback does not undo what it did to the data; if that release fails with this data, `--to %d` undoes the rollback"
                 .formatted(migration, request.number(), history.numbers().getLast()));
       }
     }

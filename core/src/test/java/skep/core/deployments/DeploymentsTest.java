@@ -235,19 +235,19 @@ final class DeploymentsTest {
 
   static Stream<Arguments> changesDuringARollout() {
     return Stream.of(
-        change("up", it -> it.up(spec("web", 3)), "replaced by revision 3"),
+        change("up", it -> it.up(spec("web", 3)), "replaced by release 3"),
         change(
             "stack rollback",
             it ->
                 it.world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false)),
-            "replaced by revision 3"),
+            "replaced by release 3"),
         change(
             "service rollback",
             it ->
                 it.world.ask(new ControlRequest.RollBack("web", false, 1, Duration.ZERO, 0, false)),
-            "replaced by revision 3"),
-        change("service update", it -> it.setImage("web", "web:9"), "replaced by revision 3"),
-        change("env set", it -> it.setVariable("web"), "replaced by revision 3"),
+            "replaced by release 3"),
+        change("service update", it -> it.setImage("web", "web:9"), "replaced by release 3"),
+        change("env set", it -> it.setVariable("web"), "replaced by release 3"),
         change("stop", it -> it.scale("web", 0), "replaced after"),
         change(
             "rm",

@@ -151,7 +151,7 @@ class RollbacksTest {
     assertThat(Rollbacks.history(state, "shop", true).changes(2))
         .containsExactly("db: Image: pg:1 -> pg:2");
     assertThat(ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false)))
-        .contains("cache was created after revision 2");
+        .contains("cache was created after release 2");
 
     assertThat(
             List.of(

@@ -6,7 +6,6 @@ import skep.common.PlanContext;
 import skep.common.Question;
 import skep.common.UserError;
 import skep.model.Deployment.DeploymentVerdict;
-import skep.model.StatusTexts;
 
 /// Stands before a command that would deploy a release which has not succeeded.
 public final class FailedRelease {
@@ -33,10 +32,7 @@ public final class FailedRelease {
             : "has not succeeded (%s)".formatted(why);
     context.warn(
         "warning: release %s of %s %s"
-            .formatted(
-                context.isForPerson() ? release.number() : release.name(),
-                stack,
-                StatusTexts.forPerson(fault)));
+            .formatted(context.isForPerson() ? release.number() : release.name(), stack, fault));
     if (asks && context.canAsk() && !context.answer(new Question.Deploy("it anyway"))) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,

@@ -15,7 +15,6 @@ import skep.common.Api;
 import skep.common.ApiRead;
 import skep.common.StacksApi;
 import skep.model.ProjectVariables;
-import skep.model.StatusTexts;
 
 /// A list of names that the swarm stores for one project. No watch reports these names, so Tab
 /// requests them.
@@ -61,10 +60,7 @@ public record StoredNameList(String stack, StoredKind kind) {
   private static String describe(RevisionInfo release, boolean isCurrent) {
     var commit = release.source().shortCommit() + " " + release.source().subject().orElse("");
     return Stream.of(
-            isCurrent ? "current" : "",
-            StatusTexts.forPerson(release.outcome()),
-            release.rollbackText(),
-            commit.strip())
+            isCurrent ? "current" : "", release.outcome(), release.rollbackText(), commit.strip())
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining(", "));
   }

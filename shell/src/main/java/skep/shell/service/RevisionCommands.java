@@ -18,7 +18,6 @@ import skep.core.deployments.VisitorTerms;
 import skep.model.Deployment;
 import skep.model.ReleaseState;
 import skep.model.Service;
-import skep.model.StatusTexts;
 import skep.project.env.DeployedProject;
 import skep.project.stack.FailedRelease;
 import skep.project.stack.StackWrite;
@@ -81,12 +80,7 @@ public record RevisionCommands(String noun) {
     if (noun.equals("stack")) {
       listing =
           listing
-              .column(
-                  "Outcome",
-                  each ->
-                      isForPeople && context.isForPerson()
-                          ? StatusTexts.forPerson(each.outcome())
-                          : each.outcome())
+              .column("Outcome", RevisionInfo::outcome)
               .wide("Serving", each -> String.join(", ", each.serving()))
               .wide("Verdict", each -> each.deployment().map(it -> it.verdict().wire()).orElse(""))
               .wide("Reason", each -> each.deployment().map(Deployment::reason).orElse(""));
@@ -181,8 +175,7 @@ public record RevisionCommands(String noun) {
             : "Returning %s to %s %d:".formatted(name, word, number);
     var api = new RevisionsApi(noun, name);
     var preview = context.get(api.preview(number));
-    Consumer<String> warn =
-        text -> context.warn("warning: " + (isRelease ? StatusTexts.forPerson(text) : text));
+    Consumer<String> warn = text -> context.warn("warning: " + text);
     preview.warnings().forEach(warn);
     if (preview.changes().isEmpty()) {
       context.line("nothing to change for %s %d of %s".formatted(word, number, name));

@@ -15,7 +15,6 @@ import skep.common.UserError;
 import skep.model.ClusterObject;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
-import skep.model.StatusTexts;
 import skep.project.rollout.RolloutWatch;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
@@ -39,6 +38,7 @@ import skep.text.ClosestWord;
 import skep.text.Value;
 import skep.text.YamlText;
 import skep.view.NaturalOrder;
+import java.util.Optional;
 
 /// `skep stack ...`.
 public final class StackCommands {
@@ -271,10 +271,9 @@ public final class StackCommands {
       }
       deployment = watch.deployment().get();
     }
-    var end =
-        context.isForPerson() ? StatusTexts.forPerson(deployment.outcome()) : deployment.outcome();
     var outcome =
-        "%s %d of %s: %s".formatted(context.releaseWord(), deployment.revision(), stack, end);
+        "%s %d of %s: %s"
+            .formatted(context.releaseWord(), deployment.revision(), stack, deployment.outcome());
     if (deployment.verdict() != DeploymentVerdict.SUCCEEDED) {
       throw new UserError(
           Exit.FAILED,

@@ -21,7 +21,6 @@ import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.rollout.RolloutWatch;
@@ -261,7 +260,6 @@ public final class StackWait {
             .map(ended ->
                 "release %d of %s was %s: %s"
                     .formatted(ended.revision(), stack, ended.outcome(), ended.reason()))
-            .map(StatusTexts::forPerson)
             .orElse("this change of %s was replaced before it had succeeded".formatted(stack)),
         "`skep changes %s` shows by whom".formatted(stack));
   }

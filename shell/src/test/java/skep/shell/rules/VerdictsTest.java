@@ -44,7 +44,7 @@ final class VerdictsTest {
       assertThat(up.join().exits(1).err())
           .contains("error: release 2 of shop was replaced by release 3 after ");
       assertThat(swarm.skep("stack wait --revision 2 shop").exits(1).err())
-          .contains("replaced by revision 3", "shop_web: it was rolled back");
+          .contains("replaced by release 3", "shop_web: it was rolled back");
 
       known = swarm.running("shop_web");
       swarm.skep(shop(3).line("up --no-wait")).exits(0);

@@ -7,7 +7,6 @@ import java.util.function.Function;
 import skep.client.RevisionInfo;
 import skep.model.Deployment;
 import skep.model.Deployment.RolloutPhase;
-import skep.model.StatusTexts;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.DashRows;
@@ -93,7 +92,7 @@ public final class ReleaseResource implements Resource {
     return row.deployment()
         .map(deployment ->
             new Cell(
-                StatusTexts.forPerson(row.outcome()),
+                row.outcome(),
                 row.turnedOutBad() ? Style.BAD : SharedCells.style(deployment.verdict())))
         .orElse(Cell.of(""));
   }
@@ -129,10 +128,8 @@ public final class ReleaseResource implements Resource {
         "Commit", source.commit() + (source.isUncommitted() ? " and uncommitted changes" : ""));
     text.add("Subject", SafeText.line(source.subject().orElse("")));
     text.add("Author", source.author());
-    text.add("Outcome", StatusTexts.forPerson(revision.outcome()));
-    revision
-        .deployment()
-        .ifPresent(deployment -> text.add("Reason", StatusTexts.forPerson(deployment.reason())));
+    text.add("Outcome", revision.outcome());
+    revision.deployment().ifPresent(deployment -> text.add("Reason", deployment.reason()));
     text.add("Note", revision.summary(""));
     changes(revision).forEach(change -> text.add("Change", change));
   }
