@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import skep.base.Closeables;
 import skep.base.Failures;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ServiceCreated.ServiceUpdated;
@@ -59,9 +58,6 @@ public final class ApiClient implements SwarmReads {
 
   /// Three times the daemon's keep-alive period.
   private static final Duration STREAM_SILENCE = Duration.ofSeconds(15);
-
-  /// Longer than the daemon waits for a grant and for the target node.
-  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(35);
 
   private final String name;
   private final Supplier<String> hint;
@@ -241,23 +237,23 @@ public final class ApiClient implements SwarmReads {
     }
   }
 
-  /// Opens a byte stream to a handler on a node of the swarm. The caller closes it.
-  public TransferStream transfer(TransferRequest request) {
-    guard.beforeWrite(this, TransferRequest.PATH);
-    var call =
-        new Call(
-            new Request("POST", TransferRequest.PATH, ModelJson.write(request), ""),
-            TRANSFER_TIMEOUT);
+  /// Sends a POST after whose response the connection carries bytes in both directions. The caller
+  /// closes the connection.
+  ///
+  /// @param responseTimeout only for the response's head
+  /// @param starter takes the connection over; its failure counts as a lost daemon
+  public <T> T hijack(
+      String path, String json, Duration responseTimeout, StreamStarter<T> starter) {
+    guard.beforeWrite(this, path);
+    var call = new Call(new Request("POST", path, json, ""), responseTimeout);
     boolean opened = false;
     try {
       var reader = call.open();
       check(call.request, head(reader));
       call.watchdog.close();
-      var connection = new StreamConnection(reader.stream(), call.connection.out(), call::close);
       var stream =
-          TransferStream.over(
-              connection,
-              request.node().isEmpty() ? "the skep daemon at " + name : "node " + request.node());
+          starter.start(
+              new StreamConnection(reader.stream(), call.connection.out(), call::close), name);
       opened = true;
       return stream;
     } catch (IOException e) {
@@ -267,6 +263,12 @@ public final class ApiClient implements SwarmReads {
         call.close();
       }
     }
+  }
+
+  /// Starts a protocol on the connection of [#hijack].
+  public interface StreamStarter<T> {
+    /// @param daemon where the daemon is, for messages
+    T start(StreamConnection connection, String daemon) throws IOException;
   }
 
   private ApiAnswer call(Request request) {
@@ -475,7 +477,11 @@ public final class ApiClient implements SwarmReads {
     }
 
     private void shut() {
-      Closeables.closeQuietly(connection);
+      try {
+        connection.close();
+      } catch (IOException _) {
+        // The connection is closed either way.
+      }
     }
 
     private String reason(IOException cause) {

@@ -3,13 +3,10 @@ package skep.client;
 import io.avaje.jsonb.Json;
 import java.util.List;
 import skep.model.Fields;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.view.Tone;
 
-/// A [Problem] that only managers can see, as part of [SwarmStatus].
+/// A problem that only managers can see, as part of [SwarmStatus].
 ///
-/// @param kind as [ProblemKind#word]; the list is open
+/// @param kind as `skep status` shows it in JSON; the list is open
 /// @param services names of those that it affects, unless its subject is a service
 @Json
 public record ReportedProblem(
@@ -30,13 +27,6 @@ public record ReportedProblem(
     text = Fields.text(text);
     fix = Fields.text(fix);
     services = Fields.list(services);
-  }
-
-  public Problem toProblem() {
-    var tone = isError ? Tone.BAD : Tone.WARNING;
-    var known = ProblemKind.of(kind);
-    var affected = known.subject() == Problem.Subject.SERVICE ? List.of(name) : services;
-    return new Problem(known, id, name, tone, cause, text, fix, affected, List.of());
   }
 
   /// Returns a problem that names no affected services.

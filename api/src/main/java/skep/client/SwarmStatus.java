@@ -1,19 +1,13 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiClient.ApiAnswer;
 import skep.model.ClusterInfo;
 import skep.model.Fields;
 import skep.model.SharedHost;
 import skep.model.SuspectRelease;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.view.QuorumState;
-import skep.view.QuorumText;
 
 /// Response to `GET /skep/status`: the manager group and the state of the swarm, as one node sees
 /// them. Fields are only ever added.
@@ -122,14 +116,6 @@ public record SwarmStatus(
         .map(Manager::name);
   }
 
-  /// The problems of the kind [ProblemKind#LINK_BROKEN].
-  public List<Problem> brokenLinks() {
-    return problems().stream()
-        .map(ReportedProblem::toProblem)
-        .filter(it -> it.kind() == ProblemKind.LINK_BROKEN)
-        .toList();
-  }
-
   /// How full the managers' memory is.
   ///
   /// @param tasks that all services request
@@ -197,10 +183,6 @@ public record SwarmStatus(
     }
   }
 
-  public QuorumState quorumState() {
-    return QuorumState.of(state);
-  }
-
   /// The manager's name for people, or the id if no manager has it.
   public String nameOf(String raftId) {
     return managers.stream()
@@ -208,49 +190,5 @@ public record SwarmStatus(
         .map(Manager::name)
         .findFirst()
         .orElse(raftId);
-  }
-
-  /// Age of a response that may be out of date.
-  ///
-  /// @param why `no quorum` or `no leader`
-  /// @param age time since the answering manager last knew the newest state; empty when unknown
-  /// @param source hostname of that manager
-  public record Freshness(String why, Optional<Duration> age, String source) {
-
-    /// Header: state of the manager group as the answering manager sees it, `NO QUORUM 1/3`.
-    public static final String QUORUM = "Skep-Quorum";
-
-    /// Header: milliseconds since the answering manager last knew the newest state.
-    public static final String AGE_MS = "Skep-Age-Ms";
-
-    /// Empty when the response is up to date.
-    public static Optional<Freshness> of(ApiAnswer response) {
-      if (response.isLinearizable()) {
-        return Optional.empty();
-      }
-      var quorum = response.header(QUORUM).orElse("");
-      return Optional.of(
-          new Freshness(
-              quorum.startsWith("NO QUORUM") ? "no quorum" : "no leader",
-              response.header(AGE_MS).flatMap(Freshness::millis),
-              response.header("Skep-Source").orElse("this manager")));
-    }
-
-    /// `no quorum: as of 41s ago, from docker-node01`
-    public String text() {
-      return why
-          + ": as of "
-          + age.map(known -> QuorumText.age(known) + " ago").orElse("an unknown time")
-          + ", from "
-          + source;
-    }
-
-    private static Optional<Duration> millis(String text) {
-      try {
-        return Optional.of(Duration.ofMillis(Long.parseLong(text)));
-      } catch (NumberFormatException e) {
-        return Optional.empty();
-      }
-    }
   }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import skep.base.Closeables;
 import skep.base.Failures;
+import skep.model.ModelJson;
 
 /// One end of a transfer: a full-duplex byte stream with half-close, checksums and flow control.
 /// Input ends with -1 only if the peer closed its output; any other end is an {@link IOException}.
@@ -28,6 +29,9 @@ import skep.base.Failures;
 public final class TransferStream implements AutoCloseable {
   private static final Duration PING_PERIOD = Duration.ofSeconds(4);
   private static final int SILENT_PERIODS_MAX = 5;
+
+  /// Longer than the daemon waits for a grant and for the target node.
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(35);
 
   /// The window grows while the reader keeps up, so idle streams hold little memory.
   private static final int WINDOW_BYTES_MIN = 256 << 10;
@@ -73,6 +77,20 @@ public final class TransferStream implements AutoCloseable {
     this.connection = connection;
     this.wire = connection.out();
     this.peer = peer;
+  }
+
+  /// Opens a stream to a handler on a node of the swarm. The caller closes it.
+  public static TransferStream open(ApiClient client, TransferRequest request) {
+    return client.hijack(
+        TransferRequest.PATH,
+        ModelJson.write(request),
+        OPEN_TIMEOUT,
+        (connection, daemon) ->
+            over(
+                connection,
+                request.node().isEmpty()
+                    ? "the skep daemon at " + daemon
+                    : "node " + request.node()));
   }
 
   /// Starts a stream, which then owns the connection.

@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.model.Certificate;
 import skep.model.ComposeOrder;
@@ -496,7 +495,7 @@ public final class ProblemList {
         .filter(manager -> !explained.contains(manager.name()))
         .forEach(this::manager);
     reports.reported().stream()
-        .map(ReportedProblem::toProblem)
+        .map(Problem::of)
         .filter(
             problem -> problem.subject() != Subject.MANAGER || !explained.contains(problem.name()))
         .filter(problem -> problem.kind() != ProblemKind.DEPLOYMENT_STALLED || !hasCause(problem))

@@ -11,6 +11,7 @@ import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.Manager;
 import skep.model.SuspectRelease;
 import skep.view.ProblemKind;
+import skep.view.QuorumState;
 
 /// What [ProblemList] needs besides the stored objects. A part that could not be read is empty.
 ///
@@ -50,7 +51,7 @@ public record SwarmReports(
   /// cut off from the leader, reports no such problem.
   private static Optional<ReportedProblem> noLeader(SwarmStatus status) {
     boolean isLost =
-        switch (status.quorumState()) {
+        switch (QuorumState.of(status)) {
           case NO_QUORUM, UNREACHABLE -> true;
           case DEGRADED -> !status.hasLeader();
           case HEALTHY, STALLED, NOT_RUNNING -> false;

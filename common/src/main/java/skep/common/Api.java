@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.MountSources;
-import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.tree.TreeExchange;
+import skep.view.Freshness;
 
 /// A command's connection to a daemon. Commands send the typed calls of [NodesApi], [ServicesApi]
 /// and their siblings; only implementations of this interface handle paths. Each call throws

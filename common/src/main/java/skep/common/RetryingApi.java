@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.MountSources.NodeSources;
-import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.common.Retries.SlowNode;
@@ -23,6 +22,7 @@ import skep.common.Retries.UnknownOutcome;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.view.Freshness;
 
 /// The API for a command that deploys. It repeats each request while the connection is lost, the
 /// managers elect a leader, or a daemon or node is slow. A repeated request keeps its id, by which

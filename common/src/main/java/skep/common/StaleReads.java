@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
-import skep.client.SwarmStatus.Freshness;
+import skep.view.Freshness;
 
 /// Handles the responses that a manager without a leader gives from its own copy of the state. Each
 /// read of a command passes here. Used for one command; thread-safe.

@@ -13,13 +13,13 @@ import skep.base.Failures;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.SwarmStatus.Freshness;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.ReadAccess;
 import skep.common.Api;
 import skep.common.StaleReads;
+import skep.view.Freshness;
 
 /// The API for a command that runs in the daemon itself. It cannot change anything.
 final class DaemonReads implements Api, AutoCloseable {

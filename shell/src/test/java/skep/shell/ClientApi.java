@@ -44,7 +44,7 @@ public record ClientApi(
   @Override
   public TransferStream transfer(TransferRequest request) {
     beforeWrite.accept("TRANSFER " + request.kind());
-    return client.transfer(request);
+    return TransferStream.open(client, request);
   }
 
   @Override

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import skep.client.SwarmStatus.Freshness;
 import skep.core.store.ClusterState;
 import skep.model.Node;
+import skep.view.Freshness;
 import skep.view.QuorumState;
 
 /// What handlers need to know about managers: their names, and how current their data is.

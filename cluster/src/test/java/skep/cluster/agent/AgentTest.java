@@ -34,6 +34,7 @@ import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Epoch;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.OomKills;

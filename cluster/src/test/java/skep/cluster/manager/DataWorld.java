@@ -211,8 +211,7 @@ final class DataWorld {
           .filter(task -> task.state() == TaskState.RUNNING)
           .flatMap(task -> facts().mounts(task).stream())
           .forEach(user ->
-              disk.putIfAbsent(
-                  user.volume(), new VolumeCopy(user.use().storage(), Optional.empty())));
+              disk.putIfAbsent(user.volume(), SampleRecords.volumeCopy(user.use().storage())));
       for (var claim : NodeOrders.claims(world.state(), node.id())) {
         disk.computeIfPresent(
             claim.name(),

@@ -152,7 +152,8 @@ final class OlderProgramsTest extends NodesTest {
     var directory = new StateDirectory(directory("m2"));
     var joined =
         Joining.join(
-            new JoinRequest(own, own, List.of(address("m1")), tokens().manager(), Optional.empty()),
+            new JoinRequest(
+                own, own, List.of(address("m1")), tokens().manager(), Optional.empty(), ""),
             Addresses.ofThisHost(),
             directory.hostId());
     joined.identity().save(directory.certificates(), directory.newKeys());

@@ -93,29 +93,29 @@ abstract class TransferCases {
   void clients_and_nodes_reach_managers_workers_and_their_own_node() throws IOException {
     for (var pair : new int[][] {{1, 1}, {2, 3}, {2, 4}, {4, 1}, {4, 5}, {5, 5}}) {
       var request = request(pair[0] == pair[1] ? "" : "node" + pair[1], "echo");
-      assertEchoes(client(pair[0]).transfer(request), pair[0], 100_000);
+      assertEchoes(TransferStream.open(client(pair[0]), request), pair[0], 100_000);
       assertEchoes(transfers(pair[0]).open(request), pair[0], 100_000);
     }
   }
 
   @Test
   void megabytes_flow_in_both_directions_at_once_between_two_workers() throws IOException {
-    assertEchoes(client(4).transfer(request("node5", "echo")), 4, 3 << 20);
+    assertEchoes(TransferStream.open(client(4), request("node5", "echo")), 4, 3 << 20);
   }
 
   @Test
   void a_handlers_error_reaches_a_client_that_is_writing() {
-    try (var stream = client(4).transfer(request("node5", "refuse"))) {
+    try (var stream = TransferStream.open(client(4), request("node5", "refuse"))) {
       assertThatThrownBy(() -> stream.out().write(new byte[8 << 20])).hasMessage("no such object");
     }
   }
 
   @Test
   void an_unknown_node_or_kind_is_refused() {
-    assertThatThrownBy(() -> client(1).transfer(request("node9", "echo")))
+    assertThatThrownBy(() -> TransferStream.open(client(1), request("node9", "echo")))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("node9");
-    assertThatThrownBy(() -> client(1).transfer(request("node4", "other")))
+    assertThatThrownBy(() -> TransferStream.open(client(1), request("node4", "other")))
         .hasMessageContaining("node node4: unknown kind of transfer \"other\"");
   }
 

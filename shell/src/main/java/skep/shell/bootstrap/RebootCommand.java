@@ -30,6 +30,7 @@ import skep.shell.rehearse.RehearseCommand;
 import skep.shell.waits.ClusterWaits;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.view.Problem;
 
 /// `skep bootstrap reboot`: gathers the facts for a [RebootPlan], shows the plan, asks, and gives a
 /// [RebootRunner] its hosts over SSH.
@@ -112,7 +113,7 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
                     RehearseCommand.copy(api), api.get(TasksApi.list()), RouteNames.of(api, nodes))
                 ::of,
             balancerWait)
-        .checkLinks(api.get(ManagersApi.status()).brokenLinks(), nodes);
+        .checkLinks(Problem.brokenLinks(api.get(ManagersApi.status())), nodes);
   }
 
   private String nodeId(HostReport host) {

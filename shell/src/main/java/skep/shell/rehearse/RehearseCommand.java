@@ -8,7 +8,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import skep.client.ReportedProblem;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.ManagersApi;
@@ -34,6 +33,7 @@ import skep.shell.ingress.RouteNames;
 import skep.shell.output.OutputFlags;
 import skep.text.ClosestWord;
 import skep.text.JsonText;
+import skep.view.Problem;
 
 /// `skep rehearse`. It is not marked as a reading command, because a daemon would then run the
 /// passes.
@@ -117,8 +117,7 @@ public final class RehearseCommand {
   /// The state that a rehearsal begins with.
   public static StateCopy copy(Api api) {
     var json = api.get(ManagersApi.rehearsalState());
-    var problems =
-        api.get(ManagersApi.status()).problems().stream().map(ReportedProblem::toProblem).toList();
+    var problems = api.get(ManagersApi.status()).problems().stream().map(Problem::of).toList();
     try {
       return StateCopy.read(json.getBytes(UTF_8)).withProblems(problems);
     } catch (IllegalArgumentException e) {

@@ -4,6 +4,7 @@ import static skep.shell.command.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.StackState;
 import skep.common.ApiRead;
@@ -38,7 +39,6 @@ import skep.text.ClosestWord;
 import skep.text.Value;
 import skep.text.YamlText;
 import skep.view.NaturalOrder;
-import java.util.Optional;
 
 /// `skep stack ...`.
 public final class StackCommands {

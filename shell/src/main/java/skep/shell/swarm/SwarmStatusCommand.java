@@ -16,6 +16,7 @@ import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
+import skep.view.Problem;
 import skep.view.Quorum;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
@@ -53,7 +54,7 @@ public final class SwarmStatusCommand {
     } else {
       context.console().out().print(SwarmStatusText.of(status));
       status.warnings().forEach(warning -> context.warn("warning: " + warning));
-      status.brokenLinks().forEach(link -> context.warn("hint:  " + link.fix()));
+      Problem.brokenLinks(status).forEach(link -> context.warn("hint:  " + link.fix()));
     }
     return exit(status.state());
   }

@@ -21,6 +21,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.RebootTurn;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
+import skep.view.Problem;
 
 /// A host is its name and its traits. `m1` leads, other names with `m` are managers, and each node
 /// has the same name as its host.
@@ -85,7 +86,7 @@ class RebootPlanTest {
                   swarm.contains("autolock"),
                   node -> swarm.contains(node.id() + ":db") ? List.of("db is down") : List.of(),
                   Optional.empty())
-              .checkLinks(swarm.contains("cut") ? List.of(link.toProblem()) : List.of(), nodes);
+              .checkLinks(swarm.contains("cut") ? List.of(Problem.of(link)) : List.of(), nodes);
       var turns = plan.turns().stream().map(RebootPlanTest::text);
       assertThat(
               Stream.concat(

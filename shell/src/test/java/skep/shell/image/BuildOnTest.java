@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.PushedImage;
@@ -227,7 +228,8 @@ final class BuildOnTest {
           .contains("only administrators may build on a node", "ci has the role deploy");
     }
     for (var kind : List.of(PushedImages.ENGINE, PushedImages.BUILD)) {
-      assertThatThrownBy(() -> ci.transfer(new TransferRequest("node2", kind, Map.of())))
+      assertThatThrownBy(
+              () -> TransferStream.open(ci, new TransferRequest("node2", kind, Map.of())))
           .hasMessageContaining("needs the role admin");
     }
     assertThat(swarm.skep(variables, ci, "up").exits(1).err())
@@ -239,7 +241,7 @@ final class BuildOnTest {
   void a_node_adopts_only_the_builds_of_the_transfer() throws IOException {
     build("other:1");
     var request = new TransferRequest("node2", PushedImages.BUILD, Map.of());
-    try (var stream = swarm.client().transfer(request)) {
+    try (var stream = TransferStream.open(swarm.client(), request)) {
       var _ = stream.readText();
       stream.writeText("other:1");
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.cluster.node.RealSwarm;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
@@ -45,7 +46,8 @@ final class LoadProgressTest {
       var parameters =
           Map.of(PushedImages.IMAGE, image.reference(), PushedImages.PROGRESS, progress);
       try (var stream =
-          swarm.client().transfer(new TransferRequest(node, PushedImages.RECEIVE, parameters))) {
+          TransferStream.open(
+              swarm.client(), new TransferRequest(node, PushedImages.RECEIVE, parameters))) {
         var exchange = new LayerExchange(stream);
         for (var layer : exchange.offer(config, List.of())) {
           exchange.sendLayer(archive.layer(layer), false, _ -> {});

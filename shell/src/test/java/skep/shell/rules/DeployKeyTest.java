@@ -100,7 +100,7 @@ final class DeployKeyTest {
     var task = swarm.running("shop_web").getFirst().task().id();
     var parameters =
         Map.of(TaskTransfers.TASK, task, TaskTransfers.PATH, "/a", TaskTransfers.PORT, "80");
-    return relay(2).transfer(new TransferRequest("", kind, parameters));
+    return TransferStream.open(relay(2), new TransferRequest("", kind, parameters));
   }
 
   private void revocationEndsWhatIsOpen() {

@@ -25,6 +25,7 @@ import skep.client.ApiException;
 import skep.client.MountSources;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
@@ -209,14 +210,16 @@ final class RightsInSwarmTest {
         Map.of(
             PushedImages.IMAGE, image.strip(), PushedImages.CONFIG, "x", PushedImages.CONFIGS, "x");
     assertThatThrownBy(() ->
-            ApiClient.unix(tools.resolve("ci"))
-                .transfer(new TransferRequest("node2", PushedImages.RECEIVE, forged)))
+            TransferStream.open(
+                ApiClient.unix(tools.resolve("ci")),
+                new TransferRequest("node2", PushedImages.RECEIVE, forged)))
         .hasMessageContaining("not that of its content");
 
     var node = root("node inspect -f {{.ID}} node2").exits(0).out().strip();
     try (var pull =
-        ApiClient.unix(tools.resolve("ci"))
-            .transfer(new TransferRequest(node, MountSources.PULL, Map.of()))) {
+        TransferStream.open(
+            ApiClient.unix(tools.resolve("ci")),
+            new TransferRequest(node, MountSources.PULL, Map.of()))) {
       pull.writeText("{\"ContainerSpec\":{\"Image\":\"registry.test/bank\"}}");
       assertThatThrownBy(pull::readText).hasMessageContaining("ci has no grant for the image");
     }

@@ -26,6 +26,7 @@ import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
+import skep.client.TransferStream;
 import skep.client.UserRequests;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.UsersApi;
@@ -194,7 +195,7 @@ final class UsersInSwarmTest {
     for (var kind :
         List.of(TaskTransfers.READ, TaskTransfers.CONNECT, "backup.export", "new.kind")) {
       var request = new TransferRequest("", kind, Map.of(TaskTransfers.TASK, task("bank_web")));
-      assertThatThrownBy(() -> client(4, 2).transfer(request))
+      assertThatThrownBy(() -> TransferStream.open(client(4, 2), request))
           .isInstanceOfSatisfying(
               ApiException.class, e -> assertThat(e.status()).as(kind).isEqualTo(403));
     }
@@ -210,7 +211,7 @@ final class UsersInSwarmTest {
             TaskTransfers.PORT,
             "80");
     for (var kind : List.of(TaskTransfers.READ, TaskTransfers.CONNECT, TaskTransfers.CONNECT)) {
-      client(4, 2).transfer(new TransferRequest("", kind, own)).close();
+      TransferStream.open(client(4, 2), new TransferRequest("", kind, own)).close();
     }
     assertThat(changes("shop"))
         .containsPattern("ci \\(key SHA256:.{8}\\)\\|exec\\|task shop_web.1")
@@ -247,10 +248,10 @@ final class UsersInSwarmTest {
     var ends = List.of(follow(6), follow(7), follow(8));
     var kept = follow(9);
     try (var exec =
-        client(6, 2)
-            .transfer(
-                new TransferRequest(
-                    "", TaskTransfers.EXEC, Map.of(TaskTransfers.TASK, task("shop_web"))))) {
+        TransferStream.open(
+            client(6, 2),
+            new TransferRequest(
+                "", TaskTransfers.EXEC, Map.of(TaskTransfers.TASK, task("shop_web"))))) {
       root("user add u9 --stack shop,more --key DIR/10.pub").exits(0);
       root("user rm u6").exits(0);
       root("user add u7 --stack other").exits(0);

@@ -7,6 +7,7 @@ import skep.client.SwarmStatus;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.resources.ProposedAction;
+import skep.view.Problem;
 import skep.view.Quorum;
 import skep.view.QuorumText;
 import skep.watch.SwarmView;
@@ -38,7 +39,7 @@ public final class RecoveryAdvice {
     var instead = QuorumText.withoutRecovery(quorum, status.distantLeader());
     if (instead.isPresent()) {
       var text =
-          status.brokenLinks().stream()
+          Problem.brokenLinks(status).stream()
               .map(it -> it.text() + "; " + it.fix())
               .findFirst()
               .orElse(instead.get());

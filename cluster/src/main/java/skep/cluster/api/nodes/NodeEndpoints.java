@@ -24,6 +24,7 @@ import skep.model.Node.NodeSpec;
 import skep.model.Node.Reachability;
 import skep.view.GroupView;
 import skep.view.NodeHealth;
+import skep.view.Problem;
 import skep.view.ProblemKind;
 
 /// Docker's `/nodes`.
@@ -101,7 +102,7 @@ public final class NodeEndpoints {
   }
 
   private static void checkLinks(List<ReportedProblem> problems, Node demoted) {
-    for (var it : problems.stream().map(ReportedProblem::toProblem).toList()) {
+    for (var it : problems.stream().map(Problem::of).toList()) {
       if (it.kind() == ProblemKind.LINK_BROKEN && !NodeHealth.isLinkOf(it, demoted)) {
         throw new ControlException(
             Kind.PRECONDITION,

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ManagerReport;
 import skep.client.ManagerReport.HeardNodes;
-import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.orchestrator.Capacity;
@@ -80,7 +79,7 @@ public final class ManagerFaults {
             List.of());
     var full = new Capacity(Optional.empty(), 1, 1L << 30, 0, 0, 0);
     return StatusProblems.of(table, managers, QuorumState.STALLED, full).stream()
-        .map(ReportedProblem::toProblem)
+        .map(Problem::of)
         .toList();
   }
 
