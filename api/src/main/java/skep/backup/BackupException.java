@@ -1,9 +1,6 @@
 package skep.backup;
 
-import skep.base.Internal;
-
 /// A backup file cannot be opened. The message says why in one line.
-@Internal
 public final class BackupException extends Exception {
   private static final long serialVersionUID = 1;
 

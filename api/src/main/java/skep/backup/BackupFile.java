@@ -18,7 +18,6 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import skep.base.Failures;
 import skep.base.Hashes;
-import skep.base.Internal;
 import skep.model.Backup;
 import skep.model.Limits;
 import skep.model.ModelJson;
@@ -29,7 +28,6 @@ import skep.text.ByteSize;
 /// the backup's JSON, gzipped and encrypted with AES-256-GCM, with that header as associated data;
 /// then the SHA-256 of everything before. The checksum needs no secret: it tells a damaged file
 /// from a wrong passphrase.
-@Internal
 public final class BackupFile {
   private static final byte[] MAGIC = {'S', 'K', 'E', 'P', 'B', 'A', 'C', 'K'};
   private static final int VERSION = 1;

@@ -9,10 +9,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.SCrypt;
 import skep.base.Hashes;
-import skep.base.Internal;
 
 /// Secret that seals a backup: a passphrase, or the content of a key file.
-@Internal
 public sealed interface BackupSecret {
   /// Minimum length of a key file: as strong as the cipher.
   int MIN_KEY_FILE_BYTES = 32;

@@ -13,7 +13,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarUtils;
-import skep.base.Internal;
 import skep.client.VolumeBackups.BackupManifest;
 import skep.model.ModelJson;
 import skep.text.Sha256;
@@ -21,7 +20,6 @@ import skep.text.Sha256;
 /// The tar archive of a volume backup. Its first entry is a manifest. Since tar has no checksum of
 /// its data, one block with the SHA-256 of everything before follows the end of the archive, where
 /// other programs ignore it.
-@Internal
 public final class VolumeArchive {
   /// No volume has this name, which starts with a dot.
   public static final String MANIFEST = ".skep-backup.json";

@@ -1,7 +1,5 @@
 package skep.model;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -114,12 +112,6 @@ public record ContainerSpec(
         : Stream.<FileReference>concat(secrets.stream(), configs.stream()).toList();
   }
 
-  private static boolean isLong(String text) {
-    // A character has three bytes at most; few texts have to be counted.
-    return text.length() > Limits.TEXT_BYTES_MAX / 3
-        && text.getBytes(UTF_8).length > Limits.TEXT_BYTES_MAX;
-  }
-
   /// Time between the stop signal and SIGKILL.
   public Duration stopGrace() {
     return stopGracePeriod.orElse(DEFAULT_STOP_GRACE);
@@ -175,10 +167,6 @@ public record ContainerSpec(
     /// The options for each type of mount, absent ones too.
     public Stream<Value> options() {
       return Stream.of(volumeOptions, bindOptions, tmpfsOptions, imageOptions);
-    }
-
-    private boolean hasOptions() {
-      return options().anyMatch(Value::isPresent);
     }
   }
 

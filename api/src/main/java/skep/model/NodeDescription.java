@@ -119,14 +119,6 @@ public record NodeDescription(
       routing = Fields.option(routing);
     }
 
-    /// As versions below [Feature#NODE_SUBNETS] know it.
-    public DataPath withoutSubnets() {
-      var known =
-          routing.map(it -> new HostRouting(it.routes(), it.sources(), it.bridgeMtus(), List.of()));
-      return new DataPath(
-          address, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, known);
-    }
-
     /// The same at an address that the operator chose; empty: the node's own.
     public DataPath at(String chosen) {
       return new DataPath(

@@ -25,10 +25,6 @@ public record RevisionSource(
     subject = Fields.option(subject);
   }
 
-  public RevisionSource withSubject(Optional<String> other) {
-    return new RevisionSource(commit, isUncommitted, author, isRollback, other);
-  }
-
   public RevisionSource withRollback(boolean is) {
     return new RevisionSource(commit, isUncommitted, author, is, subject);
   }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.Service.UpdateStatus;
 import skep.model.Task.TaskState;
 
@@ -22,8 +21,8 @@ import skep.model.Task.TaskState;
 /// It is also the only reader of the status text of an update.
 ///
 /// Only managers have canaries and trials, so [Service#rollout] shows a canary as [Rolling]. The
-/// [Internal] methods need them, and throw [IllegalStateException] for such a view. skep calls them
-/// only through a type that clients cannot get.
+/// methods from [#canary] on need them, and throw [IllegalStateException] for such a view. skep
+/// calls them only through a type that clients cannot get.
 public sealed interface RolloutState {
   /// The new template waits for the service's dependencies.
   record Held(DeployHold cause, Forms forms) implements RolloutState {}
@@ -165,19 +164,16 @@ public sealed interface RolloutState {
   }
 
   /// The canary that keeps the rollout from going on: one that is open, or has failed.
-  @Internal
   default Optional<Canary> canary() {
     return forms().hidden().canary();
   }
 
   /// The trial of the service's current version.
-  @Internal
   default Optional<Trial> trial() {
     return forms().hidden().trial();
   }
 
   /// The comparison of that trial.
-  @Internal
   default Optional<Comparison> comparison() {
     return trial().flatMap(Trial::comparison);
   }
@@ -190,7 +186,6 @@ public sealed interface RolloutState {
   /// The spec that serves while the current version is held, has a canary, is being rolled out or
   /// is paused. Refills, holds and automatic rollbacks all start from it. An update that began
   /// before trials were stored has the spec of the tasks that still run.
-  @Internal
   default Optional<ServiceSpec> serving() {
     boolean isKnown = canary().isPresent() || trial().filter(Trial::previousServes).isPresent();
     var previous = forms().service.previousSpec();
@@ -199,7 +194,6 @@ public sealed interface RolloutState {
 
   /// The spec that is still [#serving] after the current version has failed: its update is paused,
   /// or a dependency for which it was held has failed.
-  @Internal
   default Optional<ServiceSpec> servingAfterFailure() {
     boolean hasFailed = hold().map(DeployHold::hasFailed).orElse(isPaused() && !isRollback());
     return hasFailed ? serving() : Optional.empty();
@@ -224,7 +218,6 @@ public sealed interface RolloutState {
 
   /// The specs that run, or may run without a further request: the service's own, the one that
   /// serves, the one to which a running update can roll back, and those of unfinished tasks.
-  @Internal
   default List<ServiceSpec> specsInUse() {
     var spec = forms().service.spec();
     var target = forms().service.previousSpec().filter(_ -> isUpdating() && !isRollback());

@@ -112,21 +112,6 @@ public record Service(
     return spec.mode().isJob() ? JobSchedule.of(spec.labels()) : Optional.empty();
   }
 
-  private boolean usesBackupMethods() {
-    var ofMounts =
-        taskSpec().containerSpec().mounts().stream()
-            .flatMap(mount -> mount.volumeOptions().get("Labels").fields().keySet().stream());
-    return Stream.concat(labels().keySet().stream(), ofMounts)
-        .anyMatch(label ->
-            label.startsWith("skep.")
-                && (label.endsWith(".backup.live") || label.endsWith(".backup.load-command")));
-  }
-
-  private boolean usesTimeLimit() {
-    return (schedule().isPresent() && labels().containsKey(JobSchedule.TIME_LIMIT_LABEL))
-        || scheduleStatus.flatMap(ScheduleStatus::exceededLimit).isPresent();
-  }
-
   /// The `SpecVersion` of its current tasks. Each run of a scheduled job has its own.
   public Version runVersion() {
     return scheduleStatus.isPresent() && schedule().isPresent()

@@ -169,12 +169,6 @@ public record TaskSpec(
       this(limits, reservations, Optional.empty(), Optional.empty());
     }
 
-    private boolean isNew() {
-      return swapBytes.isPresent()
-          || memorySwappiness.isPresent()
-          || !reservations.generic().isEmpty();
-    }
-
     public static final ResourceRequirements NONE =
         new ResourceRequirements(ResourceLimits.NONE, ResourceLimits.NONE);
   }

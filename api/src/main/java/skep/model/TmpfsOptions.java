@@ -60,10 +60,4 @@ public final class TmpfsOptions {
     }
     return String.join(",", all);
   }
-
-  /// Whether there is an option that an Engine refuses in `Mounts`, where earlier versions of skep
-  /// would send it.
-  static boolean exceedMountApi(Value options) {
-    return listed(options).stream().anyMatch(option -> !option.matches("(no)?exec"));
-  }
 }

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.io.IOUtils;
-import skep.base.Internal;
 import skep.model.ModelJson;
 import skep.oci.OciJson.DockerManifest;
 import skep.oci.OciJson.OciDescriptor;
@@ -21,7 +20,6 @@ import skep.oci.OciJson.OciManifest;
 import skep.text.Sha256;
 
 /// Writes an archive for `docker load` that leaves out the layers which the Engine has.
-@Internal
 public final class ArchiveWriter {
   static final String NAME_ANNOTATION = "io.containerd.image.name";
   private static final String OCI = "application/vnd.oci.image.";

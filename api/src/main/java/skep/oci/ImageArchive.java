@@ -14,7 +14,6 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarFile;
 import org.apache.commons.io.FilenameUtils;
 import skep.base.Failures;
-import skep.base.Internal;
 import skep.model.ModelJson;
 import skep.oci.OciJson.DockerManifest;
 import skep.oci.OciJson.OciDescriptor;
@@ -24,7 +23,6 @@ import skep.text.Sha256;
 
 /// Reads a file of `docker save`, from either image store and any version, or an OCI archive. Not
 /// thread-safe.
-@Internal
 public final class ImageArchive implements Closeable {
   private static final int DOCUMENT_BYTES_MAX = 4 << 20;
   private static final int DEPTH_MAX = 4;

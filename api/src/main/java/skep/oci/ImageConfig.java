@@ -2,7 +2,6 @@ package skep.oci;
 
 import java.io.IOException;
 import java.util.List;
-import skep.base.Internal;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.Platform;
 import skep.oci.OciJson.OciConfig;
@@ -12,7 +11,6 @@ import skep.text.Sha256;
 ///
 /// @param bytes exactly as built, since their digest identifies the image
 /// @param layers diff ids: digests of the uncompressed layers, base first
-@Internal
 @SuppressWarnings("ArrayRecordComponent") // compared by digest
 public record ImageConfig(byte[] bytes, String digest, Platform platform, List<String> layers) {
 

@@ -16,7 +16,6 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.IOUtils;
-import skep.base.Internal;
 import skep.client.TransferStream;
 import skep.model.Fields;
 import skep.model.ModelJson;
@@ -29,7 +28,6 @@ import skep.text.Sha256;
 ///     sender:   these layers, each in chunks, plain or gzip
 ///     receiver: if asked, how many more bytes its Engine has read, and at last 0
 ///     receiver: the end of its output, once the image is loaded
-@Internal
 public final class LayerExchange {
   private static final int CHUNK_BYTES = 63 << 10;
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};

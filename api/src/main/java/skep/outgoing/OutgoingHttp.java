@@ -25,7 +25,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import skep.base.Failures;
-import skep.base.Internal;
 
 /// Blocking HTTP/1.1 client for servers outside the swarm. It trusts the host's CA bundle and the
 /// runtime's roots, and honours the proxy variables. Open one for each job, so that a changed
@@ -33,7 +32,6 @@ import skep.base.Internal;
 ///
 /// Exception messages are written for users: they give the innermost cause, and never contain a
 /// URL's path or any credentials.
-@Internal
 public final class OutgoingHttp implements AutoCloseable {
   private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
 

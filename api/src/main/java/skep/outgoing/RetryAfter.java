@@ -6,10 +6,8 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import skep.base.Internal;
 
 /// The `Retry-After` header: seconds or an HTTP date.
-@Internal
 public final class RetryAfter {
   private RetryAfter() {}
 

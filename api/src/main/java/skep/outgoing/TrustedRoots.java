@@ -22,10 +22,8 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import skep.base.Failures;
-import skep.base.Internal;
 
 /// The root certificates of outgoing TLS. Independent of `javax.net.ssl.trustStore`.
-@Internal
 public final class TrustedRoots {
   /// The first readable one is the host's CA bundle.
   private static final List<String> BUNDLES =

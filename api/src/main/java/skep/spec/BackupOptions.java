@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.BackupPlan;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupVerification.VerifyPlan;
@@ -22,7 +21,6 @@ import skep.text.GoDuration;
 ///
 /// @param prefix of the options' names in messages
 /// @param values by name, without the prefix
-@Internal
 public record BackupOptions(String prefix, SortedMap<String, String> values) {
   public static final String LABEL_PREFIX = "skep.backup.";
   public static final Duration DEFAULT_MAX_PAUSE = Duration.ofSeconds(5);

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import skep.base.Internal;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.spec.ServiceSetting.SettingKind;
@@ -26,7 +25,6 @@ import skep.text.Value;
 /// @param spec the file's document with what is kept
 /// @param kept the settings that commands have set and the file does not
 /// @param overruled changes by command that end with this deployment
-@Internal
 public record CommandChanges(Value spec, List<ServiceSetting> kept, List<Overruled> overruled) {
   private static final String FIELD = "SkepSetByCommand";
   private static final String PORT_OPTIONS = "SkepIngress";

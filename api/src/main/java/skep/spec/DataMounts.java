@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.base.Internal;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
@@ -27,7 +26,6 @@ import skep.template.Template.TemplateException;
 import skep.text.Value;
 
 /// Classifies the mounts that hold a service's data, as far as its spec tells.
-@Internal
 public final class DataMounts {
   /// Parts of the host that every node has for itself, and that hold no data of a service.
   private static final List<String> SYSTEM_PATHS =

@@ -18,7 +18,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ServiceSpec;
@@ -29,7 +28,6 @@ import skep.text.Value;
 /// Completes a new spec with the deployed backup schedules and standby copies that it omits, so
 /// that only `off` or a new exclusion ends them. The operation is pure and idempotent, so both `up`
 /// and the leader can apply it.
-@Internal
 public final class KeptBackups {
   private static final String OF_PROJECT = ProjectBackup.LABEL_PREFIX;
   private static final String OF_VOLUME = BackupOptions.LABEL_PREFIX;

@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.IpRange;
 import skep.model.PortConfig;
 import skep.text.KeyValue;
@@ -22,7 +21,6 @@ import skep.text.Value;
 /// @param mode ingress or host; empty: ingress
 /// @param options skep's own, by the name they have in JSON
 /// @param hostIps the only addresses of a node on which it is open, as in {@link PortConfig}
-@Internal
 public record PortSpec(
     int target, int published, String protocol, String mode, Value options, List<String> hostIps) {
   /// The JSON field with the addresses.

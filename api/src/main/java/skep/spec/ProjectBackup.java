@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.BackupPlan.BackupMethod;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.ComposeLabels;
@@ -21,7 +20,6 @@ import skep.text.Value;
 /// @param excluded sources of mounts, and paths of writable directories as in `./cache`
 /// @param live the names of the mounts that are read in place, in the form of `excluded`
 /// @param dumped the name of the mount that the commands in `options` dump and load; empty: none
-@Internal
 public record ProjectBackup(
     BackupOptions options, List<String> excluded, List<String> live, String dumped) {
   /// The top-level key of a Compose file.

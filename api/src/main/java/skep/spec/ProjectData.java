@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ServiceSpec;
@@ -16,7 +15,6 @@ import skep.model.VolumeInfo;
 ///
 /// @param items each volume and each writable host path once, by name
 /// @param uses of the volumes that a restore can fill, one for each mount and slot
-@Internal
 public record ProjectData(
     Optional<ProjectBackup> settings, List<DataItem> items, List<DataUse> uses) {
 

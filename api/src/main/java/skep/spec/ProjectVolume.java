@@ -7,7 +7,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import skep.base.Internal;
 import skep.model.VolumeBackup;
 
 /// The volume that stands for a writable path. Its name encodes the path, so the data is found
@@ -16,7 +15,6 @@ import skep.model.VolumeBackup;
 ///
 /// @param path relative to the project (empty: the project itself), or absolute on the host
 /// @param isFile whether the volume holds one file, under that file's name
-@Internal
 public record ProjectVolume(String path, boolean isFile) {
   /// Begins the name of a volume that stands for a directory of a project that runs in place.
   public static final String IN_PLACE_PREFIX = "in-place--";

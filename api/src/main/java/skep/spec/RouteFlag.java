@@ -4,14 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import skep.base.Internal;
 import skep.model.RouteLabels;
 import skep.text.KeyValue;
 
 /// An HTTP route as the flag `--publish` asks for it: the label that stands for it.
 ///
 /// @param label with {@link RouteLabels#PREFIX}
-@Internal
 public record RouteFlag(String label, String value) {
   private static final Pattern SHORT =
       Pattern.compile("(?<place>[^:=,]+):(?<port>\\d+)/(?<scheme>https?)");

@@ -1,10 +1,7 @@
 package skep.spec;
 
-import skep.base.Internal;
-
 /// The options `z` and `Z` of a bind mount. Docker's services have no field for them, so they are
 /// container labels, which every client keeps: `skep.selinux./data=Z`.
-@Internal
 public final class SelinuxRelabel {
   private SelinuxRelabel() {}
 

@@ -3,11 +3,9 @@ package skep.spec;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.base.Internal;
 
 /// Aliases that only one service uses, from Compose's `links`. Docker's services have no field for
 /// them, so they are container labels, which every client keeps: `skep.link.db=shop_postgres`.
-@Internal
 public final class ServiceLinks {
   private static final String PREFIX = "skep.link.";
 

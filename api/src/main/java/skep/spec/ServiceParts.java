@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import skep.base.Internal;
 import skep.model.TmpfsOptions;
 import skep.model.Volume;
 import skep.text.ByteSize;
@@ -16,7 +15,6 @@ import skep.text.Value;
 
 /// Parts of service specs in Docker's JSON. Methods that take one text read the syntax of Docker's
 /// flags; what is empty is left out, as Go does.
-@Internal
 public final class ServiceParts {
   private static final long CPU_MIN_NANOS = 1_000_000;
   private static final long MEMORY_MIN_BYTES = 4 << 20;

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import skep.base.Internal;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.RolloutLabels;
@@ -21,7 +20,6 @@ import skep.text.Value;
 ///
 /// @param key tells apart the settings of one kind: a variable's name, a mount's target
 /// @param value as in Docker's JSON, with names in place of ids
-@Internal
 public record ServiceSetting(SettingKind kind, String key, Value value) {
   private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
 

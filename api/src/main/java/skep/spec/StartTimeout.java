@@ -3,7 +3,6 @@ package skep.spec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import skep.base.Internal;
 import skep.model.Service;
 import skep.model.ServiceRules;
 import skep.model.Task;
@@ -14,7 +13,6 @@ import skep.text.GoDuration;
 
 /// How long a task of `skep up` may take to become healthy. Until then, failed health checks do not
 /// stop it. Afterwards it is stopped only if it has no data.
-@Internal
 public final class StartTimeout {
   /// A label of the service, so changing it replaces no task.
   public static final String LABEL = "skep.compose.start-timeout";

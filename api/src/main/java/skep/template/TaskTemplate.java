@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
@@ -31,7 +30,6 @@ import skep.text.Value;
 ///
 /// Templates work on bytes, like Go's strings: each character in them is one byte. So a file that
 /// is not text comes out as it was.
-@Internal
 public final class TaskTemplate implements UnaryOperator<String> {
   /// Steps and bytes for all texts of a task, or for one file: some tens of milliseconds.
   private static final long WORK = 16_000_000;

@@ -5,14 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import skep.base.Internal;
 import skep.text.Value;
 
 /// A compiled Go template. Immutable.
 ///
 /// Supported: fields, `$`, variables, pipes, parentheses, `if`/`else if`/`else`, `range`, `with`,
 /// trimming `{{-`, comments, and functions.
-@Internal
 public final class Template {
   /// Steps and characters for all that one `--format` shows, which may be a whole swarm. What stays
   /// in memory of them fits into the heap that a JVM takes on a host of 1 GB.

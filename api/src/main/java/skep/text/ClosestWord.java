@@ -2,10 +2,8 @@ package skep.text;
 
 import java.util.Collection;
 import java.util.Optional;
-import skep.base.Internal;
 
 /// Finds what the user probably meant.
-@Internal
 public final class ClosestWord {
   private ClosestWord() {}
 

@@ -1,10 +1,8 @@
 package skep.text;
 
 import java.math.BigDecimal;
-import skep.base.Internal;
 
 /// Amounts of CPU: `0.5` is 500,000,000 billionths.
-@Internal
 public final class Cpus {
   private Cpus() {}
 

@@ -3,10 +3,8 @@ package skep.text;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import skep.base.Internal;
 
 /// Durations as Go writes them: `1h2m3s`, `1.5s`, `200ms`.
-@Internal
 public final class GoDuration {
   private static final Pattern PART = Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|ms|s|m|h)");
   private static final long SECOND = 1_000_000_000L;

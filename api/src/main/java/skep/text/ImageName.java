@@ -2,10 +2,8 @@ package skep.text;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.base.Internal;
 
 /// Names of images as Docker's client writes them.
-@Internal
 public final class ImageName {
   private static final String DOMAIN =
       "(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*"

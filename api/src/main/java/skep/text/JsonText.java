@@ -4,13 +4,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.TreeMap;
-import skep.base.Internal;
 
 /// JSON text of values: reading, one-line writing, and Docker's four-space layout.
 ///
 /// It has its own parser because loading Jackson's adds about 25 ms to each command, even with an
 /// AOT cache.
-@Internal
 public final class JsonText {
   private static final int MAX_DEPTH = 200;
 

@@ -4,12 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import skep.base.Internal;
 
 /// One part of `type=bind,source=/a,readonly`.
 ///
 /// @param value empty when there is no `=`
-@Internal
 public record KeyValue(String key, String value, boolean hasValue) {
   public static KeyValue of(String text) {
     int equals = text.indexOf('=');

@@ -4,10 +4,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import skep.base.Hashes;
-import skep.base.Internal;
 
 /// SHA-256, and digests as images write them: `sha256:` and 64 hexadecimal digits.
-@Internal
 public final class Sha256 {
   private static final String PREFIX = "sha256:";
   private static final Pattern DIGEST = Pattern.compile(PREFIX + "[0-9a-f]{64}");

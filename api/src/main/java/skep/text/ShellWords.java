@@ -2,10 +2,8 @@ package skep.text;
 
 import java.util.ArrayList;
 import java.util.List;
-import skep.base.Internal;
 
 /// Words of a command line as a POSIX shell reads them: quotes and backslashes, no expansion.
-@Internal
 public final class ShellWords {
   private ShellWords() {}
 

@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
-import skep.base.Internal;
 
 /// What editors and other systems do to text files that people write.
-@Internal
 public final class TextFile {
   public static final String NOT_UTF_8 = "the file is in UTF-16; save it as UTF-8";
   public static final String NO_BREAK_SPACE =

@@ -5,11 +5,9 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import skep.base.Internal;
 
 /// YAML of values, for people and for programs that like it better than JSON: block style, two
 /// spaces, strings quoted as JSON where YAML could take them for something else.
-@Internal
 public final class YamlText {
   /// What no reader of YAML 1.1 or 1.2 takes for a number, a date, true, null or punctuation.
   private static final Pattern PLAIN =

@@ -15,7 +15,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.base.Hashes;
-import skep.base.Internal;
 
 /// The manifest of a directory: names, modes, owners and content hashes.
 ///
@@ -24,7 +23,6 @@ import skep.base.Internal;
 ///
 /// @param entries by path below the root, with `/` between names; the root itself has the empty
 ///   path. Each entry's parent is a directory of the tree, so no path leads through a link.
-@Internal
 public record FileTree(SortedMap<String, TreeEntry> entries) {
   /// A node holds two manifests in memory when it compares them.
   public static final int ENTRIES_MAX = 100_000;

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import skep.base.Internal;
 
 /// What a tree would change in one copy of a volume.
 ///
@@ -20,7 +19,6 @@ import skep.base.Internal;
 /// @param dropped tracked paths that the tree no longer has
 /// @param conflicts paths at which the tree would replace or delete what a service wrote
 /// @param seeded {@link #fingerprints} of the untracked files that the copy has received
-@Internal
 public record SyncReport(
     boolean isFilled,
     long version,

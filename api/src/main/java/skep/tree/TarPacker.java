@@ -12,11 +12,9 @@ import java.util.function.Consumer;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
-import skep.base.Internal;
 
 /// Writes a file, link or directory as a tar archive. Entries belong to root, and keep their
 /// permissions and modification times.
-@Internal
 public final class TarPacker {
   private TarPacker() {}
 

@@ -18,13 +18,11 @@ import java.util.function.Consumer;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import skep.base.AtomicFile;
-import skep.base.Internal;
 
 /// Unpacks an untrusted tar archive of one file, link or directory.
 ///
 /// Entries go to a new temporary directory, and only into directories that earlier entries created,
 /// so no name or link leads outside. They move to the target when the archive is complete.
-@Internal
 public final class TarUnpacker implements AutoCloseable {
   private static final int OWNER_ALL = 0b111_000_000;
 

@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.base.Internal;
 
 /// One end of a connection that carries trees. A tree takes these steps, and only content that the
 /// receiver lacks is sent:
@@ -18,7 +17,6 @@ import skep.base.Internal;
 /// 1. the sender names the id, and the receiver says whether it has the whole tree
 /// 2. the sender writes the manifest, and the receiver says for each blob whether it is missing
 /// 3. the sender writes the missing blobs, and the receiver confirms that all is on its disk
-@Internal
 public final class TreeExchange {
   /// Transfer kind: the node receives trees.
   public static final String PUT = "files.put";

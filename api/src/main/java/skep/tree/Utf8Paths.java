@@ -5,11 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import skep.base.Internal;
 
 /// File names in UTF-8, whatever the locale. Java encodes paths in the locale's charset, which is
 /// ASCII under systemd; only its conversions from and to URIs keep the bytes.
-@Internal
 public final class Utf8Paths {
   private Utf8Paths() {}
 

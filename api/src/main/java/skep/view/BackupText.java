@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import skep.base.Internal;
 import skep.model.BackupInfo;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
@@ -21,7 +20,6 @@ import skep.view.ProblemStep.StepKind;
 import skep.view.Remedy.Consent;
 
 /// The backups of a volume in words, the same in every interface.
-@Internal
 public final class BackupText {
   /// How long a due backup may wait, as behind another one to the same repository.
   public static final Duration LATE_AFTER = Duration.ofMinutes(30);

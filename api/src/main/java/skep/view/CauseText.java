@@ -3,14 +3,12 @@ package skep.view;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.base.Internal;
 import skep.model.Node;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
 
 /// Short cause of a service's state, for one line of a list. `skep service why` says the rest.
-@Internal
 public final class CauseText {
   public static final String BEHIND_LINK =
       "behind a broken link, and the leader cannot see its state";

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.ProjectMount;
 import skep.view.FieldWords.ValueForm;
 
@@ -16,7 +15,6 @@ import skep.view.FieldWords.ValueForm;
 /// Leaders name what differs by its path in the API. Their lines are translated when they are
 /// shown, so those of earlier releases read the same, programs keep the paths, and a value that the
 /// leader has hidden cannot appear. A line that is about no field is kept as it is.
-@Internal
 public final class DifferenceText {
   /// A path within a mount, port, file or network. Its key may have dots, so the fields are listed.
   private static final Pattern PART =

@@ -1,10 +1,7 @@
 package skep.view;
 
-import skep.base.Internal;
-
 /// Number of terminal columns of a text: 2 for East Asian wide characters and emoji, 0 for
 /// combining marks and control characters (after wcwidth).
-@Internal
 public final class DisplayWidth {
   /// Ascending.
   private static final int[][] WIDE = {

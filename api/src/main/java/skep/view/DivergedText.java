@@ -2,14 +2,12 @@ package skep.view;
 
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import skep.base.Internal;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.NewerCopy;
 
 /// Describes diverged data: that of a home which was replaced while its node was down, or whose
 /// disk went back in time.
-@Internal
 public final class DivergedText {
   private DivergedText() {}
 

@@ -1,13 +1,11 @@
 package skep.view;
 
 import java.util.List;
-import skep.base.Internal;
 import skep.model.Cluster;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 
 /// An entry of the history in words, the same in every interface.
-@Internal
 public final class HistoryText {
   private HistoryText() {}
 

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import skep.base.Internal;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -24,7 +23,6 @@ import skep.text.Value;
 /// @param time as the line has it; empty: it has none
 /// @param level in capitals; empty: it has none
 /// @param message followed by the other fields as `name=value`
-@Internal
 public record JsonLogLine(String time, String level, String message) {
   private static final List<String> TIMES =
       List.of("time", "ts", "timestamp", "@t", "Timestamp", "@timestamp");

@@ -2,12 +2,10 @@ package skep.view;
 
 import java.time.Duration;
 import java.util.List;
-import skep.base.Internal;
 import skep.view.GroupView.RaftRole;
 
 /// Ability of the manager group to make a change now, as one manager sees it. Only this type
 /// distinguishes an election from a lost quorum.
-@Internal
 public sealed interface LeaderStatus {
 
   /// There is a leader.

@@ -2,10 +2,8 @@ package skep.view;
 
 import java.util.List;
 import java.util.Optional;
-import skep.base.Internal;
 
 /// Advice for the operator about the number of managers, after it changes.
-@Internal
 public final class ManagerAdvice {
   /// More than half of the managers write every change, so more managers make changes slower.
   private static final int SENSIBLE_MAX = 7;

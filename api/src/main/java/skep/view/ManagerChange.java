@@ -1,12 +1,9 @@
 package skep.view;
 
-import skep.base.Internal;
-
 /// Effect of a role change on the manager group, in words.
 ///
 /// @param before the current managers, with pending changes included
 /// @param after the managers after this change
-@Internal
 public record ManagerChange(Quorum before, Quorum after) {
 
   public static ManagerChange promotion(Quorum before, boolean isReachable) {

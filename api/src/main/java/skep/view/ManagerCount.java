@@ -2,7 +2,6 @@ package skep.view;
 
 import java.util.Collection;
 import java.util.List;
-import skep.base.Internal;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -10,7 +9,6 @@ import skep.model.Node.Reachability;
 
 /// The managers of a swarm, computed from its nodes with leadership and reachability filled in.
 /// Pending role changes count as done.
-@Internal
 public final class ManagerCount {
   private ManagerCount() {}
 

@@ -1,10 +1,8 @@
 package skep.view;
 
 import java.util.Comparator;
-import skep.base.Internal;
 
 /// Text order that compares runs of digits as numbers: web.2 before web.10.
-@Internal
 public final class NaturalOrder implements Comparator<String> {
   public static final NaturalOrder ORDER = new NaturalOrder();
 

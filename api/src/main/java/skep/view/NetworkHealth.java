@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
@@ -15,7 +14,6 @@ import skep.model.TaskSpec.NetworkTarget;
 ///
 /// @param services in the network, by name
 /// @param tasks that have an address in the network, by name
-@Internal
 public record NetworkHealth(
     Network network, List<ServiceInNetwork> services, List<TaskInNetwork> tasks) {
 

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import skep.base.Internal;
 import skep.model.HostRouting;
 import skep.model.IpRange;
 import skep.model.Network;
@@ -13,7 +12,6 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 
 /// Finds where the swarm's networks and addresses do not match the links of its hosts.
-@Internal
 public final class NetworkWarnings {
   private NetworkWarnings() {}
 

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.base.Internal;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
@@ -17,7 +16,6 @@ import skep.spec.DataMounts;
 ///
 /// @param volumes of any nodes
 /// @param tasks of any nodes
-@Internal
 public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, List<Task> tasks) {
   /// Names of the tasks that cannot leave, because the node is the home of their volumes.
   public List<String> heldTasks() {

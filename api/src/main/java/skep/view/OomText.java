@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
-import skep.base.Internal;
 import skep.model.OomKills;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -12,7 +11,6 @@ import skep.model.TaskCause.CauseKind;
 import skep.text.ByteSize;
 
 /// Words for kills for lack of memory, the same in every interface.
-@Internal
 public final class OomText {
   /// How long a kill is a problem although the service runs.
   private static final Duration RECENT = Duration.ofMinutes(10);

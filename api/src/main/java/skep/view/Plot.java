@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import skep.base.Internal;
 
 /// A series over time as lines of text, with a scale from zero and a time axis.
 ///
@@ -22,7 +21,6 @@ import skep.base.Internal;
 /// @param limit drawn as a dotted line if the values come near it; 0: none
 /// @param marks times that get a `▲` on the axis, such as deploys
 /// @param cursor a time that gets a vertical line
-@Internal
 public record Plot(
     Instant from,
     Duration step,

@@ -1,10 +1,8 @@
 package skep.view;
 
 import java.util.Locale;
-import skep.base.Internal;
 
 /// What the values of a [Plot] measure: how they are written, and where their scale ends.
-@Internal
 public enum PlotUnit {
   /// Whole things, such as restarts.
   COUNT(1),

@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import skep.base.Internal;
 
 /// Sentences about a manager group.
-@Internal
 public final class QuorumText {
   private QuorumText() {}
 

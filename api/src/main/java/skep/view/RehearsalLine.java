@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import skep.base.Internal;
 import skep.model.ClusterInfo;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
@@ -20,7 +19,6 @@ import skep.model.RehearsalReport.SurvivingCopy;
 ///
 /// @param subject what it is about, such as `db` or `volume pgdata`
 /// @param reason may be empty
-@Internal
 public record RehearsalLine(Effect effect, String subject, String reason) {
 
   /// Kinds of consequences, the most urgent first.

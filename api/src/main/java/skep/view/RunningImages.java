@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.base.Internal;
 import skep.model.Task.TaskState;
 import skep.model.TaskImage;
 
@@ -13,7 +12,6 @@ import skep.model.TaskImage;
 ///
 /// @param lines one for each image and reason; none if the service has a digest
 /// @param isDoubtful whether a node could not pull the tag, or the tasks run different images
-@Internal
 public record RunningImages(List<String> lines, boolean isDoubtful) {
 
   public RunningImages {

@@ -1,14 +1,12 @@
 package skep.view;
 
 import java.util.HexFormat;
-import skep.base.Internal;
 
 /// Filter that makes text safe to show on a terminal. Host names, labels and errors come from hosts
 /// and users: an escape sequence in them could recolour, move or retitle the terminal, and a
 /// direction override could make one name look like another.
 ///
 /// Control characters become JSON escapes (`\u001b`), so JSON and quoted YAML keep their meaning.
-@Internal
 public final class SafeText {
   private static final char ESCAPE = '\u001b';
 

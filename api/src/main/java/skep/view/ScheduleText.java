@@ -8,12 +8,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.base.Internal;
 import skep.model.ScheduleStatus;
 import skep.text.GoDuration;
 
 /// The runs of a scheduled job in words. Times are in the job's time zone, like its cron line.
-@Internal
 public final class ScheduleText {
   /// A minute of each hour, or a time of each day or of one day of the week.
   private static final Pattern USUAL =

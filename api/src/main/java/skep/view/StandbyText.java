@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.base.Internal;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
 import skep.model.Constraint;
@@ -25,7 +24,6 @@ import skep.model.VolumeMove;
 import skep.text.GoDuration;
 
 /// Descriptions of standby copies and moves, the same in every interface.
-@Internal
 public final class StandbyText {
   private StandbyText() {}
 

@@ -2,11 +2,9 @@ package skep.view;
 
 import java.util.List;
 import java.util.Map;
-import skep.base.Internal;
 
 /// Control sequence that makes a terminal alert the user: a desktop notice if the terminal shows
 /// them (OSC 9 or OSC 777), otherwise its bell.
-@Internal
 public final class TerminalAlert {
   /// Environment variable: `off`, or `bell` for no desktop notices.
   public static final String SETTING = "SKEP_ALERTS";

@@ -2,14 +2,12 @@ package skep.view;
 
 import java.time.Duration;
 import java.time.Instant;
-import skep.base.Internal;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.view.ServiceHealth.ServiceState;
 
 /// What a service itself tells about its last update. The list of problems weighs this against
 /// other causes before it advises a rollback.
-@Internal
 public final class UpdateBlame {
   /// Failures that begin later than this after an update has completed have another cause.
   private static final Duration PROBATION = Duration.ofMinutes(10);

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.base.Internal;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
 import skep.model.VolumeBackup;
@@ -19,7 +18,6 @@ import skep.model.VolumeInfo.VolumeType;
 import skep.text.ByteSize;
 
 /// Descriptions of a volume, the same in every interface.
-@Internal
 public final class VolumeText {
   private static final int NODES_SHOWN = 3;
 
