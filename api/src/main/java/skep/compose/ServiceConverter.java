@@ -21,12 +21,12 @@ import skep.spec.ServiceLinks;
 import skep.spec.ServiceParts;
 import skep.text.ImageName;
 import skep.text.Value;
+import skep.model.ClusterObject;
 
 /// Makes the `ServiceSpec` of one service. Not thread-safe.
 final class ServiceConverter {
   private static final Pattern SECCOMP =
       Pattern.compile("seccomp[:=](?!unconfined$|builtin$|\\{)(.+)", Pattern.DOTALL);
-  static final String IMAGE_LABEL = "com.docker.stack.image";
   private static final String ALL = "ALL";
 
   /// Docker's resolver asks three servers, and the first is the node's.
@@ -104,7 +104,7 @@ final class ServiceConverter {
     if (ServiceRules.areStated(serviceLabels) && !service.text("container_name").isEmpty()) {
       serviceLabels.put(ComposeLabels.CONTAINER_NAME, Value.of(service.text("container_name")));
     }
-    serviceLabels.put(IMAGE_LABEL, Value.of(image));
+    serviceLabels.put(ClusterObject.STACK_IMAGE_LABEL, Value.of(image));
     return new Document()
         .with("Name", StackSpecs.serviceName(stack, name))
         .always("Labels", new Value.Fields(serviceLabels))

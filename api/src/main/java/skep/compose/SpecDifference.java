@@ -10,6 +10,7 @@ import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.text.JsonText;
 import skep.text.Value;
+import skep.model.ClusterObject;
 
 /// The fields in which two specs of a service differ. The order of variables, mounts, ports and
 /// files does not count, nor does what Docker's client adds by itself.
@@ -40,7 +41,7 @@ public final class SpecDifference {
     var full = JsonText.read(ModelJson.write(spec));
     // The label says what the image says.
     var labels = new TreeMap<>(full.get("Labels").fields());
-    labels.remove(ServiceConverter.IMAGE_LABEL);
+    labels.remove(ClusterObject.STACK_IMAGE_LABEL);
     ComposeLabels.NOTES.forEach(labels::remove);
     return full.with("Labels", new Value.Fields(labels))
         .with("SkepForm", Value.nothing())

@@ -18,6 +18,9 @@ public interface ClusterObject {
   /// Label with the name of the stack that an object belongs to.
   String STACK_LABEL = "com.docker.stack.namespace";
 
+  /// Label of a stack's service with its image as the file names it.
+  String STACK_IMAGE_LABEL = "com.docker.stack.image";
+
   String id();
 
   Version version();

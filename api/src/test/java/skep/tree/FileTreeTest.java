@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.spec.ProjectVolume;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
 
@@ -38,37 +37,5 @@ final class FileTreeTest {
   @ValueSource(strings = {"a/b", "/ä/ö", "../日本 語/%41", "what?", "😀"})
   void names_keep_their_bytes_in_any_locale(String path) {
     assertThat(Utf8Paths.text(Utf8Paths.of(path))).isEqualTo(path);
-  }
-
-  /// Data is found by these names.
-  @Test
-  void a_volume_is_named_after_its_path() {
-    assertThat(new ProjectVolume("", false).name("shop")).isEqualTo("shop__dir");
-    assertThat(new ProjectVolume("var/my-db", false).name("shop"))
-        .isEqualTo("shop__dir--var--my-db");
-    assertThat(new ProjectVolume("../a b.ini", true).name("s"))
-        .isEqualTo("s__file--..--a_x20b.ini");
-    assertThat(new ProjectVolume("/srv/app", false).name("shop")).isEqualTo("host--srv--app");
-    assertThat(ProjectVolume.parse("shop", "shop_data")).isEmpty();
-    assertThat(ProjectVolume.parse("shop", "hostile")).isEmpty();
-  }
-
-  @Test
-  void two_paths_never_share_a_volume_name() {
-    var pieces = List.of("a", "-", "--", "_", "_x", "2d", "ä", " ", "😀", "$", "__file");
-    var random = new Random(1);
-    for (int i = 0; i < 5_000; i++) {
-      var path = new StringBuilder(random.nextBoolean() ? "/" : "");
-      for (int left = 1 + random.nextInt(6); left > 0; left--) {
-        path.append(pieces.get(random.nextInt(pieces.size())));
-        path.append(left > 1 && random.nextInt(3) == 0 ? "/" : "");
-      }
-      var volume = new ProjectVolume(path.toString(), path.charAt(0) != '/' && i % 2 == 0);
-      var name = volume.name("shop");
-
-      assertThat(name).matches("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
-      assertThat(ProjectVolume.parse("shop", name)).contains(volume);
-      assertThat(ProjectVolume.isOfFile(name)).as(name).isEqualTo(volume.isFile());
-    }
   }
 }

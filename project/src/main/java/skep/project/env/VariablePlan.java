@@ -30,11 +30,11 @@ import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
 import skep.text.ImageName;
 import skep.text.Value;
+import skep.model.ClusterObject;
 
 /// What a change of variables means for a deployed project. Each part is read from its source with
 /// the old and the new values, and the difference is applied to the live specs. Pure.
 public final class VariablePlan {
-  private static final String IMAGE_LABEL = "com.docker.stack.image";
   private static final int NAMES_SHOWN = 20;
 
   private final DeployedProject project;
@@ -201,8 +201,8 @@ public final class VariablePlan {
       if (before.builds().values().stream()
           .anyMatch(it -> ImageName.complete(it.image()).equals(image))) {
         notes.add("%s keeps its image until `skep up` builds the new one".formatted(name));
-        var label = SpecJson.read(old).labels().getOrDefault(IMAGE_LABEL, "");
-        next = SpecJson.withLabel(SpecJson.withImage(next, image), IMAGE_LABEL, label);
+        var label = SpecJson.read(old).labels().getOrDefault(ClusterObject.STACK_IMAGE_LABEL, "");
+        next = SpecJson.withLabel(SpecJson.withImage(next, image), ClusterObject.STACK_IMAGE_LABEL, label);
       } else {
         newImages.add(name);
       }
