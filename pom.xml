@@ -10,18 +10,22 @@
   <name>skep</name>
 
   <modules>
-    <!-- A parallel build starts modules in this order, and most modules wait for `base`. -->
-    <module>base</module>
+    <!-- A parallel build starts modules in this order, and most modules wait for `api`. -->
+    <module>modules/api</module>
     <module>patched/picocli</module>
     <module>patched/microraft</module>
-    <module>api</module>
-    <module>common</module>
+    <module>modules/base</module>
+    <module>modules/protocol</module>
+    <module>modules/spec</module>
     <module>ingress</module>
-    <module>core</module>
+    <module>modules/health</module>
+    <module>modules/core</module>
     <module>cluster</module>
+    <module>modules/compose</module>
+    <module>modules/common</module>
     <module>ssh-bootstrap</module>
     <module>tui</module>
-    <module>project</module>
+    <module>modules/project</module>
     <module>shell</module>
     <module>lab</module>
   </modules>
@@ -163,6 +167,26 @@
       <dependency>
         <groupId>skep</groupId>
         <artifactId>skep-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-spec</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-health</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>skep</groupId>
+        <artifactId>skep-compose</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

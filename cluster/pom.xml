@@ -20,7 +20,27 @@
   <dependencies>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-spec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-health</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-ingress</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>
@@ -31,14 +51,6 @@
       <artifactId>skep-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>skep</groupId>
-      <artifactId>skep-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>skep</groupId>
-      <artifactId>skep-ingress</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>

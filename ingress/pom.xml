@@ -17,8 +17,8 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.soabase.record-builder</groupId>
-      <artifactId>record-builder-core</artifactId>
+      <groupId>skep</groupId>
+      <artifactId>skep-api</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>
@@ -26,7 +26,15 @@
     </dependency>
     <dependency>
       <groupId>skep</groupId>
-      <artifactId>skep-api</artifactId>
+      <artifactId>skep-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-spec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.soabase.record-builder</groupId>
+      <artifactId>record-builder-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.avaje</groupId>

@@ -20,11 +20,27 @@
   <dependencies>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-base</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>
-      <artifactId>skep-api</artifactId>
+      <artifactId>skep-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-spec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-health</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-compose</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>
@@ -48,15 +64,15 @@
     </dependency>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-tui</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-project</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>
       <artifactId>skep-picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>skep</groupId>
-      <artifactId>skep-tui</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -19,11 +19,11 @@
   <dependencies>
     <dependency>
       <groupId>skep</groupId>
-      <artifactId>skep-base</artifactId>
+      <artifactId>skep-api</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>
-      <artifactId>skep-api</artifactId>
+      <artifactId>skep-base</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.mwiede</groupId>

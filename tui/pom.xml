@@ -19,11 +19,23 @@
   <dependencies>
     <dependency>
       <groupId>skep</groupId>
+      <artifactId>skep-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
       <artifactId>skep-base</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>
-      <artifactId>skep-api</artifactId>
+      <artifactId>skep-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-spec</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>skep</groupId>
+      <artifactId>skep-health</artifactId>
     </dependency>
     <dependency>
       <groupId>skep</groupId>

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import skep.base.Failures;
 import skep.bootstrap.relay.RelayProcess;
 import skep.cluster.node.DaemonMain;
 import skep.cluster.node.process.CopierProcess;
@@ -17,6 +16,7 @@ import skep.cluster.node.process.ResolverProcess;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
+import skep.health.SafeText;
 import skep.ingress.proxy.ProxyMain;
 import skep.shell.Commands;
 import skep.shell.ContextFlag;
@@ -32,7 +32,7 @@ import skep.shell.terminal.Console;
 import skep.shell.terminal.ProcessOutput;
 import skep.shell.terminal.SystemKeyboard;
 import skep.shell.terminal.Terminals;
-import skep.view.SafeText;
+import skep.text.Failures;
 
 /// The program's entry point.
 public final class Main {

@@ -29,9 +29,9 @@ import java.util.stream.LongStream;
 import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
-import skep.base.Failures;
 import skep.ingress.RequestLog.LoggedRequest;
 import skep.ingress.RequestLog.Unseen;
+import skep.text.Failures;
 
 /// The rotated files of the access log, which the daemon fills with the lines of its proxies. No
 /// file stays open, so users may delete, truncate or rename them.

@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import skep.client.AnsweredRequest;
 import skep.ingress.RequestLog.LoggedRequest;
 import skep.ingress.http.RequestHead;
+import skep.protocol.AnsweredRequest;
 
 /// Writes and reads the lines of the access log. They have Apache's format `vhost_combined`,
 /// followed by the remaining fields of a {@link LoggedRequest}.

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import skep.client.AnsweredRequest;
 import skep.model.Fields;
+import skep.protocol.AnsweredRequest;
 
 /// The last requests for routes that this node answered, in memory only. Requests are numbered from
 /// 0, in the order in which their responses ended. It also holds the lines of the access log until

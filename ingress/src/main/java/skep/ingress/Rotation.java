@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import skep.model.ClientAddress;
+import skep.spec.ClientAddress;
 
 /// Round-robin over the tasks of a port, without those that recently did not answer. A task that
 /// fails is skipped for a while; then the node probes it with a connection of its own instead of a

@@ -23,8 +23,8 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
-import skep.model.RoutePage;
 import skep.model.RouteSpec;
+import skep.spec.RoutePage;
 
 /// An HTTP route as currently served: its tasks, options and counters. Any thread may call it.
 public final class ServedRoute {

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import skep.base.Hashes;
 import skep.ingress.http.RequestHead;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.CanaryReport.FailedVisitor;
@@ -16,6 +15,7 @@ import skep.ingress.table.CanaryRoute;
 import skep.ingress.table.ComparedRoute;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.ClusterObject.Version;
+import skep.text.Hashes;
 
 /// Divides a route's visitors between its old tasks and a version on trial, and counts both sides.
 /// Any thread may call it.

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import skep.base.DepartedTasks;
 import skep.ingress.DataPath.PortTraffic.BackendTraffic;
 import skep.ingress.table.IngressTable.Backend;
-import skep.model.ClientAddress;
+import skep.spec.ClientAddress;
 
 /// A task behind a port, with the address that this node dials, and its counters. Any thread may
 /// use it; only {@link Rotation} ejects it.

@@ -55,7 +55,7 @@ import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
 import skep.model.RouteLabels;
-import skep.model.RoutePage;
+import skep.spec.RoutePage;
 
 /// HTTP/2 over real sockets, seen by the JDK's client and by hostile ones.
 class Http2RoutesTest extends DataPathFixture {

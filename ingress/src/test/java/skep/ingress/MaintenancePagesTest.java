@@ -26,8 +26,8 @@ import skep.model.Certificate.Challenge;
 import skep.model.Certificate.Order;
 import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.RouteLabels;
-import skep.model.RoutePage;
 import skep.model.TrustedProxies;
+import skep.spec.RoutePage;
 
 /// Maintenance and error pages, over real sockets.
 class MaintenancePagesTest extends DataPathFixture {

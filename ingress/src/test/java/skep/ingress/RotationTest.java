@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.ingress.table.IngressTable.Backend;
-import skep.model.ClientAddress;
+import skep.spec.ClientAddress;
 
 class RotationTest {
   private static final long EJECTION = 1000;

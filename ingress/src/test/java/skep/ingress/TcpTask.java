@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import skep.ingress.table.IngressTable.Backend;
-import skep.model.ClientAddress;
+import skep.spec.ClientAddress;
 
 /// A server on the loopback interface that does one thing with each connection, as a task would in
 /// its container.

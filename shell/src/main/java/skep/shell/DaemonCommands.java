@@ -30,8 +30,8 @@ import skep.shell.terminal.Console.Keyboard;
 import skep.shell.terminal.Pager;
 import skep.shell.terminal.ScreenRows;
 import skep.shell.waits.SystemPacer.InterruptiblePacer;
-import skep.template.Template;
-import skep.template.Template.FormatLimit;
+import skep.spec.template.Template;
+import skep.spec.template.Template.FormatLimit;
 
 /// The commands that only read, run inside a daemon for the operators of its host. They are the
 /// same commands that a process of its own runs, so what they print is the same. What takes more

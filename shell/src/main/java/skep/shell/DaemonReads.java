@@ -9,7 +9,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import skep.base.Failures;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -19,7 +18,8 @@ import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.ReadAccess;
 import skep.common.Api;
 import skep.common.StaleReads;
-import skep.view.Freshness;
+import skep.health.problems.Freshness;
+import skep.text.Failures;
 
 /// The API for a command that runs in the daemon itself. It cannot change anything.
 final class DaemonReads implements Api, AutoCloseable {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.bootstrap.host.FactsScript;
 import skep.cluster.node.DaemonMain;
 import skep.cluster.node.Demo;
@@ -22,6 +21,7 @@ import skep.shell.context.DaemonLink;
 import skep.shell.dispatch.Shell;
 import skep.shell.terminal.Console;
 import skep.shell.waits.SystemPacer;
+import skep.text.Failures;
 
 /// Hands `daemon` and `demo` over to the node. Its classes are loaded only when asked for.
 public final class NodeEntries implements NodeEntry {

@@ -24,19 +24,18 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer.UnixConnection;
-import skep.client.ExecChannel;
-import skep.client.ExecChannel.Packet;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserDirectories;
 import skep.model.SkepVersion;
 import skep.model.User.UserRole;
+import skep.protocol.ExecChannel;
+import skep.protocol.ExecChannel.Packet;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.ShellCompletion.DaemonNames;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandContext.DaemonStarter;
@@ -58,6 +57,7 @@ import skep.shell.terminal.Console;
 import skep.shell.terminal.Console.Keyboard;
 import skep.shell.terminal.JLinePager;
 import skep.shell.waits.SystemPacer;
+import skep.text.Failures;
 
 /// The faces of the program, all over the same commands: one command, a script, a prompt, another
 /// shell's Tab. One command alone loads nothing of the others.

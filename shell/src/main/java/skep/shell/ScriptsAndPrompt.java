@@ -3,7 +3,6 @@ package skep.shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import skep.base.Failures;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.line.LineShell;
@@ -15,6 +14,7 @@ import skep.shell.terminal.Console.Keyboard;
 import skep.shell.terminal.Terminals;
 import skep.shell.waits.SystemPacer;
 import skep.shell.waits.SystemPacer.InterruptiblePacer;
+import skep.text.Failures;
 
 /// Scripts and the prompt.
 final class ScriptsAndPrompt {

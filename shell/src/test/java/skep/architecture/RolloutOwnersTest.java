@@ -79,7 +79,7 @@ final class RolloutOwnersTest {
             "PrettyService",
             "ServiceHealth",
             "UpdateProgress");
-    assertThat(readers("skep.view.ServiceHealth", "updateMessage"))
+    assertThat(readers("skep.health.ServiceHealth", "updateMessage"))
         .containsExactlyInAnyOrder("CauseText", "RolloutText", "ServiceWhy");
   }
 }

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import skep.cluster.api.swarm.ManagerFaults;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmReports;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.shell.dispatch.Shell;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.watch.ProblemList;
-import skep.watch.SwarmReports;
 
 /// Each kind of problem has a test that [Obeys] its advice, or real problems of that kind show that
 /// its advice changes nothing.

@@ -5,9 +5,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.common.Api;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.context.DaemonApi;
 
 /// A real daemon for commands under test. A stream is read whole, unless it follows a rollout or a

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.base.testing.Seeds;
 import skep.common.Exit;
+import skep.health.SafeText;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.dispatch.Shell;
 import skep.shell.terminal.Console;
-import skep.view.SafeText;
 
 /// Wrong command lines, made by chance from the command table: whatever is typed, a command ends in
 /// time with an exit code of the manual, without a stack trace, and with nothing on the terminal

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Await;
+import skep.base.text.ShellWords;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ReadAccess;
-import skep.text.ShellWords;
 
 /// What a daemon prints for a command is what a process of its own prints.
 class DaemonCommandsTest {

@@ -21,9 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.NodeUsage;
-import skep.client.NodeUsage.TaskUsage;
-import skep.client.NodeUsage.UsageReport;
 import skep.client.SwarmStatus;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
@@ -43,6 +40,9 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
+import skep.protocol.NodeUsage;
+import skep.protocol.NodeUsage.TaskUsage;
+import skep.protocol.NodeUsage.UsageReport;
 
 /// The dashboard's own process in a pseudo-terminal (of `script`), over a daemon that only tells:
 /// how long it takes from start to first frame, from key to drawing, from change to screen, and

@@ -10,14 +10,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.ManagersApi;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import skep.model.VolumeInfo;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView;
+import skep.protocol.model.VolumeInfo;
 
 /// The leader is node1, and the database is on node3.
 final class DashBrokenLinkTest {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.LogLine;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
 
 /// The dashboard's log view with 10,000 lines a second: the time from a key to its drawing, memory
 /// and CPU, beside `skep logs -f`. `-Dskep.seconds=N` sets the length of each measurement.

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.RevisionInfo;
 import skep.cluster.sim.VirtualSwarm;
+import skep.health.problems.SwarmView;
 import skep.model.ModelJson;
+import skep.protocol.RevisionInfo;
 import skep.shell.waits.SystemPacer.InterruptiblePacer;
 import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.Transcript.Question;
-import skep.watch.SwarmView;
 
 /// A person at the dashboard of a virtual swarm. The commands that the keys start really run, and
 /// ask their questions in the dashboard.

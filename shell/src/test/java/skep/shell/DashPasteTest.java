@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.text.ShellWords;
 import skep.model.ModelJson;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.terminal.Console;
 import skep.shell.waits.SystemPacer;
-import skep.text.ShellWords;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 

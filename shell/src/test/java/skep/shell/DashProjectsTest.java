@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Subprocess;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.watch.SwarmWatch;
+import skep.health.problems.SwarmView;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.model.DashEvent;
-import skep.watch.SwarmView;
 
 /// A project is run with the dashboard's keys alone, from outside of its directory. The commands
 /// that they start run against a virtual swarm.

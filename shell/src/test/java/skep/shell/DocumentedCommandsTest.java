@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.architecture.MainSource;
+import skep.base.text.ShellWords;
 import skep.common.UserError;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandLineReader;
 import skep.shell.command.CommandTable;
-import skep.text.ShellWords;
 
 /// Commands in README, CONTRIBUTING and docs/ are valid: `skep` lines pass the parser of their
 /// command, Maven lines name modules, tests and profiles that exist and work in a fresh clone, and

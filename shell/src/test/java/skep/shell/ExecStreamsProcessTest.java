@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.text.ShellWords;
 import skep.cluster.node.RealSwarm;
-import skep.text.ShellWords;
 
 /// The input and output of `exec` in a real process of skep, in a pseudo-terminal.
 @ExtendWith(RealSwarm.Shared.class)

@@ -14,11 +14,11 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.UserRequests;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.model.ModelJson;
 import skep.model.ProjectVariables;
+import skep.protocol.UserRequests;
 
 /// Answers from a script; the last response of a route repeats. Writes down what it was asked.
 public final class FakeApi implements Api {

@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import skep.client.LogLine;
-import skep.client.SwarmEvent;
 import skep.model.ModelJson;
 import skep.model.SkepVersion;
+import skep.protocol.LogLine;
+import skep.protocol.SwarmEvent;
 
 /// A daemon's API on a unix socket as far as the dashboard asks for it, so that a swarm of any size
 /// can be shown without one. Every request has a thread of its own.

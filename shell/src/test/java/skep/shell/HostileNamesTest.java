@@ -10,10 +10,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.text.ShellWords;
+import skep.health.SafeText;
 import skep.shell.terminal.Console;
 import skep.text.JsonText;
-import skep.text.ShellWords;
-import skep.view.SafeText;
 
 /// Names, labels and errors that hold escape sequences do nothing to the terminal, and programs
 /// still read them as they are.

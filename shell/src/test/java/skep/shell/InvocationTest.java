@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import skep.base.text.ShellWords;
 import skep.common.UserError;
-import skep.text.ShellWords;
 
 class InvocationTest {
   private static Invocation of(String line, boolean isInput, boolean isOutput) {

@@ -26,14 +26,14 @@ import skep.common.NodesApi;
 import skep.common.ServicesApi;
 import skep.common.VersionCheck;
 import skep.common.watch.SteppedWatch;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
 import skep.model.SkepVersion;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DaemonLink;
 import skep.shell.prompt.PromptText;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// What skep's own clients do with the daemon of an earlier release.
 final class OldDaemonTest {

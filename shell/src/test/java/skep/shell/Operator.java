@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.cluster.sim.VirtualSwarm;
-import skep.view.Problem;
-import skep.view.Remedy;
-import skep.view.Remedy.Consent;
+import skep.health.Problem;
+import skep.health.Remedy;
+import skep.health.Remedy.Consent;
 
 /// A user who knows only the terminal, and obeys. The operator runs `status`, `why` or `doctor`,
 /// types the command that the text advises, agrees to its questions, waits, and repeats that.

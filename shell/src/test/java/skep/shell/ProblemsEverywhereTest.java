@@ -14,9 +14,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.client.DataWarning;
-import skep.client.NetworkProblem;
 import skep.client.RouteInfo;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.TaskHealth;
+import skep.health.Tone;
+import skep.health.problems.SwarmView;
 import skep.model.ResourceUse.ResourceKind;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service.UpdateStatus;
@@ -24,6 +27,8 @@ import skep.model.StatusTexts;
 import skep.model.Task.TaskState;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
+import skep.protocol.DataWarning;
+import skep.protocol.NetworkProblem;
 import skep.shell.prompt.PromptText;
 import skep.shell.prompt.StatusLine;
 import skep.tui.cells.Area.Size;
@@ -36,11 +41,6 @@ import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoMode;
 import skep.tui.model.Popup;
 import skep.tui.screens.DashView;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.view.TaskHealth;
-import skep.view.Tone;
-import skep.watch.SwarmView;
 
 /// Each fault is exactly one problem in every interface, and none once it is repaired.
 final class ProblemsEverywhereTest {

@@ -29,10 +29,10 @@ import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.watch.SwarmWatch;
+import skep.health.problems.SwarmView;
 import skep.ingress.ca.WebKey;
 import skep.ingress.pem.CaException;
 import skep.shell.image.SampleImages;
-import skep.watch.SwarmView;
 
 /// Takes the dashboard's repairs from the offer to a swarm without problems. Each story has a
 /// virtual swarm of its own. They run at once, because the dashboard's view is refreshed in real

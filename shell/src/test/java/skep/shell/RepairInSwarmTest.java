@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.watch.SwarmWatch;
-import skep.watch.SwarmView;
+import skep.health.problems.SwarmView;
 
 /// Faults in a virtual swarm. The offered keys are pressed, the real commands run and ask in the
 /// dashboard, and the problem ends.

@@ -14,22 +14,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.client.PushedImages.ImageUse;
+import skep.base.text.ShellWords;
+import skep.health.Problem;
+import skep.health.SwarmObjects.ObjectChange;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ModelJson;
-import skep.model.VolumeInfo;
+import skep.protocol.PushedImages.ImageUse;
+import skep.protocol.model.VolumeInfo;
 import skep.shell.command.CommandLineReader;
-import skep.text.ShellWords;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
-import skep.view.Problem;
-import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.SwarmNews;
 
 /// Each fault of [ProblemsEverywhereTest], and each kind of problem, has a row here: the keys that
 /// repair it and their command, or why no key can. [RepairEndsTest] sees the problems end.

@@ -13,10 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.MountSources.NodeSources;
 import skep.client.Outages;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.Exit;
@@ -25,6 +22,9 @@ import skep.common.RetryingApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ModelJson;
+import skep.protocol.MountSources.NodeSources;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.command.Failure;
 
 /// Which failures a command that deploys waits out, and for how long, in virtual time.

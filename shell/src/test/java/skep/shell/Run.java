@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import skep.base.text.ShellWords;
 import skep.client.ApiClient;
 import skep.common.Api;
 import skep.common.Pacer;
@@ -25,7 +26,6 @@ import skep.shell.dispatch.Shell;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
 import skep.shell.terminal.Console;
-import skep.text.ShellWords;
 
 /// One command line and what came of it, with a clock that only waiting moves.
 public final class Run implements Pacer, NodeEntry {

@@ -11,6 +11,8 @@ import skep.client.ApiException;
 import skep.client.ApiException.ErrorBody;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ReadAccess;
+import skep.health.SwarmObjects;
+import skep.health.SwarmObjects.ObjectChange;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -23,8 +25,6 @@ import skep.shell.rehearse.MadeUpState;
 import skep.shell.terminal.Console;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.SwarmObjects;
-import skep.view.SwarmObjects.ObjectChange;
 
 /// Runs real commands against a swarm that always answers the same, or refuses what it does not
 /// know.

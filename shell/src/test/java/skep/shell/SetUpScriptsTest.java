@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.base.Hashes;
 import skep.base.Subprocess;
+import skep.text.Hashes;
 
 /// `.mvn/fetch-jdk` and `mvnw` with a local server, whose JDK and Maven are stubs.
 final class SetUpScriptsTest {

@@ -18,10 +18,10 @@ import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.common.watch.SteppedWatch;
 import skep.common.watch.SwarmWatch;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.DaemonConnection;
 import skep.model.ModelJson;
 import skep.text.JsonText;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
 
 class SwarmWatchTest {
   @TempDir Path directory;

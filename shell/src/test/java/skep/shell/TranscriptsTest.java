@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.ExpectedText;
+import skep.base.text.ShellWords;
 import skep.shell.command.Command;
 import skep.shell.terminal.Console;
-import skep.text.ShellWords;
 
 /// What every command of the table prints for help, when it is called wrongly, where it shows
 /// something in each format, and where it changes the swarm when that is done and when it is

@@ -5,15 +5,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import skep.client.SwarmStatus;
+import skep.health.SwarmObjects;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import skep.view.SwarmObjects;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.SwarmNews;
 
 /// Views of a swarm for tests: managers m1 to m3, worker n4, one service.
 public final class Views {

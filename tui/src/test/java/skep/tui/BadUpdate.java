@@ -7,9 +7,11 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import skep.client.NodeUsage;
-import skep.client.NodeUsage.UsageReport;
 import skep.client.RouteInfo;
+import skep.health.SwarmObjects;
+import skep.health.SwarmObjects.ObjectChange;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
@@ -17,15 +19,13 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode;
 import skep.model.Task.TaskState;
+import skep.protocol.NodeUsage;
+import skep.protocol.NodeUsage.UsageReport;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
-import skep.view.SwarmObjects;
-import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.SwarmNews;
 
 /// A story in six screens: an update breaks a service, the dashboard says so, and a key takes the
 /// update back.

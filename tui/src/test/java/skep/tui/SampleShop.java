@@ -5,10 +5,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.ChangeHistory;
-import skep.client.PushedImages.ImageUse;
-import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
+import skep.health.SwarmObjects.ObjectChange;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
 import skep.model.Deployment;
@@ -22,7 +23,10 @@ import skep.model.RevisionSource;
 import skep.model.ScheduleStatus;
 import skep.model.Service;
 import skep.model.StoredFile;
-import skep.model.VolumeInfo;
+import skep.protocol.ChangeHistory;
+import skep.protocol.PushedImages.ImageUse;
+import skep.protocol.RevisionInfo;
+import skep.protocol.model.VolumeInfo;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.lists.Fetched;
@@ -30,10 +34,6 @@ import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
-import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The sample swarm with a route, a volume, files, jobs, pushed images and a history.
 public final class SampleShop {

@@ -3,6 +3,8 @@ package skep.tui;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import skep.health.SwarmObjects;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
@@ -12,8 +14,6 @@ import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
-import skep.view.SwarmObjects;
-import skep.watch.SwarmView.SwarmNews;
 
 /// A healthy swarm with as many nodes, services and tasks as a test wants.
 public final class SwarmOfSize {

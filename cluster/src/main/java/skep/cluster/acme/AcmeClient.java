@@ -21,10 +21,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import skep.base.Hashes;
+import skep.base.outgoing.OutgoingHttp;
+import skep.base.outgoing.RetryAfter;
 import skep.model.ClusterSpec.ExternalAccount;
-import skep.outgoing.OutgoingHttp;
-import skep.outgoing.RetryAfter;
+import skep.text.Hashes;
 import skep.text.JsonText;
 import skep.text.Value;
 

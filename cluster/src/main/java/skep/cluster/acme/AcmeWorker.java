@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.acme.NameProbe.NameResult;
 import skep.cluster.ca.RandomIds;
 import skep.cluster.manager.jobs.CertificateIssuer.CertificateWorker;
@@ -34,6 +33,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.WebAuthority;
+import skep.text.Failures;
 import skep.text.Value;
 
 /// Gets certificates from the swarm's ACME CA, or from its own one. Each step ends with a

@@ -25,11 +25,11 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import skep.base.outgoing.OutgoingHttp;
 import skep.client.HttpReader;
 import skep.cluster.acme.NameProbe.NameResult;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.tls.HostCertificates;
-import skep.outgoing.OutgoingHttp;
 
 /// Finds out whether a host's name leads to the swarm, before a CA does: failed checks of a CA are
 /// limited to a few an hour. What counts is the response, not the address, since a balancer may be

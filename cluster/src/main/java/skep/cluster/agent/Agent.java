@@ -21,14 +21,14 @@ import skep.cluster.session.SessionLink.SessionConnector;
 import skep.core.overlay.table.OverlayChange;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
-import skep.model.CopyJob;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.TlsInfo;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task.TaskStatus;
-import skep.model.VolumeClaim;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.Epoch;
+import skep.protocol.model.VolumeClaim;
 
 /// Runs the tasks that the leader assigns to one node, and reports their states back.
 ///

@@ -3,7 +3,7 @@ package skep.cluster.agent;
 import java.util.List;
 import skep.cluster.agent.AgentSession.SessionState;
 import skep.cluster.session.AgentMessage;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// Receives the agent's news for the daemon, on the agent's loop.
 public interface AgentListener {

@@ -8,6 +8,8 @@ import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.orchestrator.TaskOrders;
 import skep.core.store.TaskReason;
+import skep.health.OomText;
+import skep.health.TaskHealth;
 import skep.model.ContainerStatusBuilder;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
@@ -19,8 +21,6 @@ import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.model.TaskStatusBuilder;
 import skep.text.GoDuration;
-import skep.view.OomText;
-import skep.view.TaskHealth;
 
 /// Chooses the next step that a node's agent takes for one task: report a status, call the Docker
 /// Engine, or wait.

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import skep.base.Backoff;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.AgentMessage.FromAgent;
@@ -23,10 +22,11 @@ import skep.cluster.session.SessionLink.SessionHandler;
 import skep.core.dispatch.EpochRule;
 import skep.core.dispatch.VersionRule;
 import skep.core.overlay.table.OverlayChange;
-import skep.model.CopyJob;
-import skep.model.Epoch;
 import skep.model.NodeDescription;
-import skep.model.VolumeClaim;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.Epoch;
+import skep.protocol.model.VolumeClaim;
+import skep.text.Failures;
 
 /// The agent's connection to the leader. It tries the managers in turn, follows their hints to the
 /// leader, sends heartbeats, and reconnects when the connection is lost, silent or inconsistent.

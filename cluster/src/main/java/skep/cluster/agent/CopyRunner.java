@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 import skep.cluster.agent.CopyWorker.CopyAttempt;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage;
-import skep.model.CopyJob;
-import skep.model.CopyJob.CopyAction;
-import skep.model.CopyJob.CopyOutcome;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.CopyJob.CopyAction;
+import skep.protocol.model.CopyJob.CopyOutcome;
 
 /// Runs the copy jobs that the leader lists for this node, and reports their outcomes for as long
 /// as they are listed. Jobs continue without a session. Owned by the loop.

@@ -2,9 +2,9 @@ package skep.cluster.agent;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import skep.model.CopyJob;
-import skep.model.CopyJob.CopyOutcome;
 import skep.model.VolumeRound;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.CopyJob.CopyOutcome;
 
 /// Makes one attempt at a job about copies of volumes.
 @FunctionalInterface

@@ -5,13 +5,13 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import skep.base.Failures;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.overlay.Overlay;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.text.Failures;
 
 /// Translates each [EngineOperation] into calls of the [Engine]. [OperationRunner] calls this class
 /// once an operation is allowed to begin. Before a container is created, this class also gets the

@@ -3,7 +3,6 @@ package skep.cluster.agent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import skep.base.Failures;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.ForeignContainer;
 import skep.cluster.loop.EventLoop;
@@ -11,6 +10,7 @@ import skep.core.orchestrator.ContainerLabels;
 import skep.core.store.TaskReason;
 import skep.model.ManualState.ManualPhase;
 import skep.model.TaskCause.CauseKind;
+import skep.text.Failures;
 
 /// Keeps a task in place from starting while another tool, such as Docker Compose, runs the same
 /// service on this node. Both containers would write the same data.

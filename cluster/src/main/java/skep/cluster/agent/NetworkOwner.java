@@ -6,9 +6,9 @@ import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.store.TaskReason;
-import skep.model.SharedNetwork;
 import skep.model.Task;
 import skep.model.TaskCause.CauseKind;
+import skep.spec.SharedNetwork;
 
 /// Finds the container whose network namespace a task joins, see [SharedNetwork]. Pure.
 final class NetworkOwner {

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
+import skep.health.OomText;
 import skep.model.OomKills;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
-import skep.view.OomText;
 
 /// Decides what the Engine's evidence of kills for lack of memory means for a task. Exit code 137
 /// alone is no evidence: every SIGKILL causes it.

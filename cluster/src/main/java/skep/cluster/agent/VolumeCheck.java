@@ -13,7 +13,7 @@ import skep.model.Volume;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
-import skep.model.VolumeClaim;
+import skep.protocol.model.VolumeClaim;
 
 /// Compares what the leader expects of a volume with what the engine has. Pure.
 ///

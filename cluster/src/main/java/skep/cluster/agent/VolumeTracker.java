@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.TaskMounts;
@@ -22,8 +21,9 @@ import skep.core.volumes.RoundRules;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
-import skep.model.VolumeClaim;
 import skep.model.VolumeRound;
+import skep.protocol.model.VolumeClaim;
+import skep.text.Failures;
 
 /// Marks the volumes whose home this node is, reports all volumes to the leader, and checks them
 /// for tasks. One scan of the engine runs at a time, so reports are in order. Owned by the loop.

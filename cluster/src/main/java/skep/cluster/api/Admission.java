@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import skep.cluster.ca.SignedText;
 import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.requests.ControlException;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Fields;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// Admission of nodes to the swarm, on managers. Never blocks; any thread may call it. Refusals are
 /// {@link skep.core.requests.ControlException}s with Docker's text.

@@ -6,9 +6,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.core.requests.Lookup;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
-import skep.view.GroupView;
 
 /// A state for handlers that read, and the reads that are the same for every kind of object.
 ///

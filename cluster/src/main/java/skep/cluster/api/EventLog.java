@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.client.SwarmEvent;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.manager.Store;
 import skep.core.store.Batch;
@@ -22,6 +21,7 @@ import skep.model.ClusterObject.Access;
 import skep.model.ModelJson;
 import skep.model.StoredFile;
 import skep.model.Task;
+import skep.protocol.SwarmEvent;
 
 /// Recent changes of the state, oldest first, and a stream of new ones. Written by a listener of
 /// the store, with any number of readers. A reader that falls too far behind is ended; it must read

@@ -13,12 +13,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import skep.base.Failures;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.JsonSyntax;
+import skep.text.Failures;
 
 /// Docker's `filters` parameter: `{"name":["a","b"]}`, or `{"name":{"a":true}}` from its clients.
 /// An object must match every name, and any value of it (for labels: every value).

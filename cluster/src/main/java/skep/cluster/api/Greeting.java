@@ -3,9 +3,9 @@ package skep.cluster.api;
 import io.avaje.jsonb.Json;
 import java.util.Optional;
 import skep.core.dispatch.EpochRule.Sighting;
-import skep.model.Epoch;
 import skep.model.Fields;
 import skep.model.KeptWrites;
+import skep.protocol.model.Epoch;
 
 /// What a manager tells another one that may be of another epoch. The response is only an epoch.
 ///

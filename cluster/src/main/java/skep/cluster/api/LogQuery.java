@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import skep.client.LogLine;
-import skep.client.LogPattern;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.Limits;
+import skep.protocol.LogLine;
+import skep.protocol.LogPattern;
 
 /// Options of a logs request, as in Docker.
 ///

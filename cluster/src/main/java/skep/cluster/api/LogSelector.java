@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.client.SavedLogs;
 import skep.cluster.engine.LogOwner;
 import skep.model.User;
 import skep.model.UserGrants;
+import skep.protocol.SavedLogs;
 
 /// Which saved logs a request is about.
 ///

@@ -5,19 +5,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import skep.client.ManagerReport.HeardNodes;
-import skep.client.ManagerReport.PeerReport;
-import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.stats.StatsStore;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.model.Cluster.JoinTokens;
-import skep.model.Epoch;
 import skep.model.HistoryEntry.Author;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport.HeardNodes;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.NetworkProblem;
+import skep.protocol.model.Epoch;
 
 /// The API's port to this manager. Never blocks; any thread may call it.
 public interface ManagerAccess {

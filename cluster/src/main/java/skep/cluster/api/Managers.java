@@ -5,9 +5,9 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import skep.core.store.ClusterState;
+import skep.health.QuorumState;
+import skep.health.problems.Freshness;
 import skep.model.Node;
-import skep.view.Freshness;
-import skep.view.QuorumState;
 
 /// What handlers need to know about managers: their names, and how current their data is.
 public final class Managers {

@@ -1,7 +1,7 @@
 package skep.cluster.api;
 
 import io.avaje.jsonb.Json;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// Response to `GET /skep/member`: what a member knows of its own place in its swarm.
 ///

@@ -5,17 +5,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.DaemonInfo.Peer;
-import skep.client.DryRun;
-import skep.client.ManagerReport.Survey;
-import skep.client.ReaddressRequest;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
-import skep.client.SwarmRequests.Recovered;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.transfer.Transfers;
-import skep.model.Backup;
 import skep.model.NodeDescription;
+import skep.protocol.DryRun;
+import skep.protocol.ManagerReport.Survey;
+import skep.protocol.ReaddressRequest;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.SwarmRequests.Recovered;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.model.Backup;
 
 /// The API's port to this node's membership. Never blocks; any thread may call it. Refusals are
 /// {@link skep.core.requests.ControlException}s with Docker's text.

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.base.Failures;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.core.store.ClusterState;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeAbility;
+import skep.text.Failures;
 
 /// Requests from managers to nodes, and the texts of their failures.
 public final class NodeRequests {

@@ -2,7 +2,7 @@ package skep.cluster.api;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import skep.view.SwarmObjects;
+import skep.health.SwarmObjects;
 
 /// The swarm's API for code in the daemon's own process that must not change anything. Never
 /// blocks; any thread may call it.

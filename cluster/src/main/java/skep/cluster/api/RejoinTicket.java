@@ -2,8 +2,8 @@ package skep.cluster.api;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
-import skep.model.Epoch;
 import skep.model.Fields;
+import skep.protocol.model.Epoch;
 
 /// What a node needs to take part again under its old id. A manager issues it, and an operator
 /// carries it to the node. It contains a private key, which `toString` hides.

@@ -4,11 +4,11 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.Date;
-import skep.base.Failures;
 import skep.ingress.pem.CaException;
 import skep.model.Cluster.JoinTokens;
 import skep.model.RootKey;
 import skep.model.RootKey.RootRotation;
+import skep.text.Failures;
 
 /// Start of a rotation of the swarm's root CA: creates the next root, its key certified by the old
 /// one, and join tokens that pin it. Everything is created before anything is written.

@@ -17,7 +17,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.cluster.seal.DataKeys;
 import skep.cluster.seal.SealKey;
 import skep.cluster.seal.SealKey.SealException;
@@ -25,6 +24,7 @@ import skep.ingress.pem.CaException;
 import skep.ingress.pem.Pem;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
+import skep.text.Failures;
 
 /// Identity of a node: its certificate, the private key, and the roots it trusts. Key, certificate
 /// and roots always match, but the certificate may have expired: the daemon must be able to report

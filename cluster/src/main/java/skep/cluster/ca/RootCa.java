@@ -30,11 +30,11 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
-import skep.base.Hashes;
 import skep.cluster.ca.RandomIds.Base36;
 import skep.ingress.pem.CaException;
 import skep.ingress.pem.Pem;
 import skep.model.NodeDescription.TlsInfo;
+import skep.text.Hashes;
 
 /// The swarm's root CA: a self-signed certificate and its key, held by managers only. Immutable and
 /// thread-safe. `toString` hides the key.

@@ -14,7 +14,7 @@ import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import skep.base.Failures;
+import skep.text.Failures;
 
 /// Verifies that a chain leads to one of the swarm's roots. The JDK's CAs are not trusted.
 final class TrustPath {

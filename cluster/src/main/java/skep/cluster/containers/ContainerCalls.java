@@ -12,8 +12,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import skep.base.Failures;
-import skep.client.LogPattern;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.LogSelector;
@@ -26,6 +24,8 @@ import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.session.AgentMessage;
 import skep.ingress.RequestSource;
 import skep.model.ModelJson;
+import skep.protocol.LogPattern;
+import skep.text.Failures;
 
 /// Handler of a manager's requests about this node's containers and routes. Blocks for up to a few
 /// seconds; any thread may call it.

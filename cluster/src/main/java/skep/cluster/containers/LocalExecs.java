@@ -11,10 +11,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import skep.client.ExecSpec;
-import skep.client.ExecSpec.ExecCreated;
-import skep.client.ExecSpec.ExecLine;
-import skep.client.LogLine;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.engine.Engine.EngineException;
@@ -24,6 +20,10 @@ import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.cluster.engine.TaskStreams.ExecRequest;
 import skep.cluster.session.AgentMessage;
 import skep.model.ModelJson;
+import skep.protocol.ExecSpec;
+import skep.protocol.ExecSpec.ExecCreated;
+import skep.protocol.ExecSpec.ExecLine;
+import skep.protocol.LogLine;
 
 /// Commands that users run in this node's containers. A command ends when its output is not read.
 final class LocalExecs implements AutoCloseable {

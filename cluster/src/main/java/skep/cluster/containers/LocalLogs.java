@@ -6,9 +6,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import skep.base.Failures;
-import skep.client.LogLine;
-import skep.client.LogPattern;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.LogQuery;
 import skep.cluster.api.logs.TimeMerge;
@@ -24,6 +21,9 @@ import skep.cluster.engine.TaskStreams.EngineFeed;
 import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
+import skep.protocol.LogPattern;
+import skep.text.Failures;
 
 /// Logs of several tasks on this node, merged by time: one {@link LogLine} each, then an `end`.
 /// Lines that do not match a pattern are dropped here, so that they cost no connection.

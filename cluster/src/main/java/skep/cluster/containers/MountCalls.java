@@ -10,12 +10,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
-import skep.base.Failures;
-import skep.client.MountSources;
-import skep.client.MountSources.DeclaredVolumes;
-import skep.client.MountSources.NodeSources;
-import skep.client.TransferGrant;
-import skep.client.TransferStream;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
@@ -24,6 +18,12 @@ import skep.model.ModelJson;
 import skep.model.PushedImage;
 import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
+import skep.protocol.MountSources;
+import skep.protocol.MountSources.DeclaredVolumes;
+import skep.protocol.MountSources.NodeSources;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferStream;
+import skep.text.Failures;
 
 /// Handler of questions about this node's host paths and images, see {@link MountSources}. Blocks.
 public record MountCalls(Engine engine) {

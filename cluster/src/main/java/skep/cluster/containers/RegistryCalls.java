@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import skep.client.RegistryRequests.RegistryCall;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.engine.EngineRegistries;
 import skep.core.images.RegistryLogins;
 import skep.model.ModelJson;
 import skep.model.TaskSpec;
+import skep.protocol.RegistryRequests.RegistryCall;
+import skep.protocol.RegistryRequests.RegistryResponse;
 
 /// Handler of the leader's calls that come with a registry login. Blocks; thread-safe.
 public final class RegistryCalls {

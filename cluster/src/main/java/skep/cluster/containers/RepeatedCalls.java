@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.RequestLimits;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.session.AgentMessage;
+import skep.text.Failures;
 
 /// Lets work outlast the call that began it. The leader waits only a few seconds for a node, and
 /// the client then repeats its request; the repetition joins the work or gets its result. Other

@@ -18,13 +18,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import skep.base.Failures;
-import skep.client.LogLine;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.ingress.RequestLog.LoggedRequest;
 import skep.ingress.RequestSource;
 import skep.model.ModelJson;
 import skep.model.RouteSpec.Match;
+import skep.protocol.LogLine;
+import skep.text.Failures;
 
 /// This node's requests for routes: one {@link LogLine} each, then an `end` unless they are
 /// followed. Those in memory are merged with the access log, which is read one block at a time.

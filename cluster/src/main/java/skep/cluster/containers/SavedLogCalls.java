@@ -9,9 +9,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import skep.base.Failures;
-import skep.client.LogLine;
-import skep.client.SavedLogs;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.LogSelector;
 import skep.cluster.containers.saved.LogSaver;
@@ -21,6 +18,9 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.LogOwner;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Phase;
+import skep.protocol.LogLine;
+import skep.protocol.SavedLogs;
+import skep.text.Failures;
 
 /// Responses about the logs of tasks that the swarm may have forgotten. Such a log is saved, or is
 /// still in its container. Methods block.

@@ -24,15 +24,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
-import skep.base.Failures;
-import skep.client.ExecChannel;
-import skep.client.ExecChannel.Packet;
-import skep.client.ExecSpec;
-import skep.client.SocketBridge;
-import skep.client.TaskTransfers;
-import skep.client.TaskTransfers.UnsavedFiles;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.engine.ContainerAccess;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskContainer;
@@ -41,6 +32,15 @@ import skep.cluster.engine.TaskStreams.ExecEvent;
 import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.cluster.transfer.TransferHandler;
 import skep.model.ModelJson;
+import skep.protocol.ExecChannel;
+import skep.protocol.ExecChannel.Packet;
+import skep.protocol.ExecSpec;
+import skep.protocol.SocketBridge;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TaskTransfers.UnsavedFiles;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
+import skep.text.Failures;
 
 /// Serves the kinds of {@link TaskTransfers} on the task's node.
 ///

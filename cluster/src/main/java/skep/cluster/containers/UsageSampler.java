@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.NodeUsage;
-import skep.client.NodeUsage.TaskUsage;
 import skep.cluster.engine.TaskStreams;
 import skep.cluster.engine.TaskStreams.ContainerUsage;
+import skep.protocol.NodeUsage;
+import skep.protocol.NodeUsage.TaskUsage;
 
 /// Samples the resource usage of this node and its tasks, as the difference of two counter
 /// readings. Counters are read only while a client asks, and once for all clients. Blocks; any

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.engine.TaskContainer;
+import skep.text.Failures;
 
 /// The stopped containers of ended tasks. An engine keeps their images until they are removed.
 /// Methods block.

@@ -9,14 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import skep.base.Failures;
-import skep.client.PushedImages;
-import skep.client.PushedImages.ImageSources;
-import skep.client.TransferRequest;
 import skep.cluster.delivery.NodeImages.ImageLeader;
 import skep.cluster.transfer.Transfers;
 import skep.model.NodeAbility;
-import skep.oci.LayerExchange;
+import skep.protocol.PushedImages;
+import skep.protocol.PushedImages.ImageSources;
+import skep.protocol.TransferRequest;
+import skep.protocol.oci.LayerExchange;
+import skep.text.Failures;
 
 /// Gets a pushed image from other nodes. A holder serves few readers at a time, and each reader
 /// becomes a holder, so the number of copies multiplies with each round.

@@ -8,8 +8,8 @@ import java.util.concurrent.locks.Lock;
 import skep.base.AtomicFile;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.ArchiveSource;
-import skep.oci.ArchiveWriter;
-import skep.oci.ImageConfig;
+import skep.protocol.oci.ArchiveWriter;
+import skep.protocol.oci.ImageConfig;
 
 /// Loads images into the engine. The engine lists an image before its files are on disk, so a file
 /// names the image until they are. After a crash or a power cut, that image is removed.

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import skep.base.Failures;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
+import skep.text.Failures;
 
 /// Finds damaged images, and removes them so that the next load or pull writes their layers again.
 /// An engine keeps a layer while any image or container has it, so all of skep's that share the

@@ -17,18 +17,18 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import skep.base.Failures;
-import skep.client.PushedImages.CopyState;
 import skep.cluster.delivery.ImageRepair.StillDamaged;
 import skep.cluster.delivery.ReceiveListener.ReceiveStep;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
-import skep.oci.ArchiveWriter;
-import skep.oci.ImageArchive;
-import skep.oci.ImageConfig;
-import skep.oci.LayerExchange;
+import skep.protocol.PushedImages.CopyState;
+import skep.protocol.oci.ArchiveWriter;
+import skep.protocol.oci.ImageArchive;
+import skep.protocol.oci.ImageConfig;
+import skep.protocol.oci.LayerExchange;
+import skep.text.Failures;
 import skep.text.Sha256;
 
 /// Moves pushed images between this node's engine and a {@link LayerExchange}. Thread-safe; the

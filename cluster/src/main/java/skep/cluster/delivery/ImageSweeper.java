@@ -12,16 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
-import skep.base.Failures;
-import skep.client.PushedImages.PrunedImages;
 import skep.cluster.delivery.PulledImages.Pull;
 import skep.cluster.delivery.PulledImages.PulledImage;
 import skep.cluster.delivery.SpareImages.SpareImage;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
 import skep.cluster.engine.EngineImages.ImageUsage;
-import skep.model.ImageSync.ImageOrders;
-import skep.model.ImageSync.ImageReport;
+import skep.protocol.PushedImages.PrunedImages;
+import skep.protocol.model.ImageSync.ImageOrders;
+import skep.protocol.model.ImageSync.ImageReport;
+import skep.text.Failures;
 
 /// Removes the images that the leader says this node need not keep. One sweep runs at a time.
 final class ImageSweeper {

@@ -20,7 +20,7 @@ import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
 import skep.cluster.delivery.ReceiveListener.ReceiveStep;
 import skep.cluster.engine.EngineImages.ArchiveSource;
-import skep.oci.LayerExchange;
+import skep.protocol.oci.LayerExchange;
 import skep.text.ByteSize;
 import skep.text.Sha256;
 

@@ -6,17 +6,17 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
 import skep.base.DiskBudget;
-import skep.base.Failures;
-import skep.client.NodeDisks.DiskSpace;
-import skep.client.SocketBridge;
-import skep.client.TransferGrant;
-import skep.client.TransferStream;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.EngineImages;
+import skep.health.NodeHealth;
 import skep.model.ModelJson;
 import skep.model.NodeAbility;
 import skep.model.PushedImage.ImageVariant;
-import skep.view.NodeHealth;
+import skep.protocol.NodeDisks.DiskSpace;
+import skep.protocol.SocketBridge;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferStream;
+import skep.text.Failures;
 
 /// Lets an administrator's `docker` build with this node's Engine. Thread-safe.
 ///

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import skep.client.NetworkProblem;
 import skep.core.overlay.plan.Tunnel;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.store.ClusterState;
@@ -13,6 +12,7 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
+import skep.protocol.NetworkProblem;
 
 /// Finds the blocked paths between nodes, for either the unencrypted or the encrypted networks. A
 /// node that reaches no peer is reported once, and not again for each peer. Any other path counts

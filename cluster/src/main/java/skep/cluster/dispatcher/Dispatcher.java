@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import skep.client.NetworkProblem;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
@@ -32,9 +31,9 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.NodeOrders;
 import skep.core.volumes.VolumeReports;
+import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.model.Cluster;
-import skep.model.Epoch;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
@@ -50,7 +49,8 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.VolumeMove;
-import skep.view.GroupView;
+import skep.protocol.NetworkProblem;
+import skep.protocol.model.Epoch;
 
 /// The leader's end of the sessions with all agents.
 ///

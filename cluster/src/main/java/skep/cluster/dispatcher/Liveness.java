@@ -8,9 +8,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.Store;
+import skep.health.GroupView;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.view.GroupView;
 
 /// Decides how long a node may be silent or absent before the leader marks it Down.
 ///

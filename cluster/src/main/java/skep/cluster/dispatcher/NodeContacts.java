@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import skep.client.ManagerReport;
-import skep.client.ManagerReport.HeardNodes;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
+import skep.health.GroupView;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport;
+import skep.protocol.ManagerReport.HeardNodes;
 
 /// Distinguishes a broken link from a dead host. Every manager notes which nodes it hears from:
 /// managers in the group, and agents that look for the leader. While the leader hears nothing from

@@ -18,14 +18,14 @@ import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.ContainerOrder;
-import skep.model.CopyJob;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.model.VolumeClaim;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.VolumeClaim;
 
 /// The leader's end of one node's session: what was sent to the node, and when it last sent a
 /// message. Runs on the dispatcher's loop.

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.NetworkProblem;
 import skep.cluster.session.AgentMessage.OverlayNetworks;
 import skep.cluster.session.AgentMessage.OverlayServed;
 import skep.cluster.session.AgentMessage.PathsPinged;
@@ -18,6 +17,7 @@ import skep.core.store.ClusterState;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.NodeAbility;
+import skep.protocol.NetworkProblem;
 
 /// Publishes to each node the table of its overlay networks, and keeps the problems and ping
 /// results that the node reports.

@@ -9,15 +9,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import skep.client.TaskTransfers.PathStat;
 import skep.cluster.engine.TaskStreams.ExecProcess;
+import skep.protocol.TaskTransfers.PathStat;
 
 /// Output, ports and files of this swarm's containers. Every method blocks, and may also throw
 /// {@link Engine.EngineException}. A path whose files the Engine sees differently from the task is
 /// refused.
 public interface ContainerAccess {
-  /// The exact output of a container with {@link skep.client.TaskTransfers#ATTACH_LABEL}, from its
-  /// first byte. Present once, within a minute of the start.
+  /// The exact output of a container with {@link skep.protocol.TaskTransfers#ATTACH_LABEL}, from
+  /// its first byte. Present once, within a minute of the start.
   Optional<ExecProcess> takeOutput(String taskId);
 
   /// Enters network namespaces.

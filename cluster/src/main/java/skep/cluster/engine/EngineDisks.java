@@ -2,7 +2,7 @@ package skep.cluster.engine;
 
 import java.nio.file.Path;
 import java.util.List;
-import skep.client.NodeDisks;
+import skep.protocol.NodeDisks;
 
 /// The disks of an engine's host. Thread-safe.
 public interface EngineDisks {

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import skep.client.MountSources.HostPath;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Task;
+import skep.protocol.MountSources.HostPath;
 
 /// The files behind an engine's mounts. Every method blocks, and fails with {@link
 /// Engine.EngineException}.

@@ -1,7 +1,7 @@
 package skep.cluster.engine;
 
 import java.time.Duration;
-import skep.client.RegistryRequests.RegistryResponse;
+import skep.protocol.RegistryRequests.RegistryResponse;
 
 /// Questions that an engine asks registries. Calls block and never fail.
 ///

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import skep.client.ImageVolumes;
-import skep.client.VolumeUsage;
 import skep.core.volumes.RoundRules;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.VolumeRound;
+import skep.protocol.ImageVolumes;
+import skep.protocol.VolumeUsage;
 
 /// The named volumes of an engine, not only skep's. A missing volume is created with the first
 /// container that mounts it. Calls behave like those of {@link Engine}.

@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import skep.client.ImageVolumes;
-import skep.client.VolumeUsage;
 import skep.cluster.engine.Engine.EngineException;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeRound;
+import skep.protocol.ImageVolumes;
+import skep.protocol.VolumeUsage;
 
 /// Volumes without files, for engines that only pretend to run containers. Thread-safe if its host
 /// runs one call at a time.

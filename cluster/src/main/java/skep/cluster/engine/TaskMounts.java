@@ -11,8 +11,8 @@ import skep.model.Task;
 import skep.model.Volume;
 import skep.model.Volume.Storage;
 import skep.spec.DataMounts;
-import skep.template.TaskTemplate;
-import skep.template.Template.TemplateException;
+import skep.spec.template.TaskTemplate;
+import skep.spec.template.Template.TemplateException;
 
 /// What a task mounts on its node, with templates expanded.
 ///

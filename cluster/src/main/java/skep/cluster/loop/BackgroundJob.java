@@ -3,7 +3,7 @@ package skep.cluster.loop;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import skep.base.Failures;
+import skep.text.Failures;
 
 /// Work that is repeated in the background. An exception ends one run, not the thread or the timer
 /// that repeats it, and is reported until a run succeeds. One thread at a time may run it.

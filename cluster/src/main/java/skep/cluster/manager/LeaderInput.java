@@ -6,12 +6,12 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import skep.cluster.session.AgentMessage;
 import skep.core.requests.ControlRequest;
-import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.VolumeRound;
+import skep.protocol.model.CopyJob.CopyOutcome;
 
 /// An input of the leader's next pass.
 sealed interface LeaderInput {

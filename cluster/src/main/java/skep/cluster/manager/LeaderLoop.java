@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderInput.Asked;
 import skep.cluster.manager.LeaderInput.ManagerSeen;
@@ -37,15 +36,16 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
 import skep.core.volumes.SupersededCopies;
-import skep.model.CopyJob.CopyOutcome;
+import skep.health.GroupView;
 import skep.model.HistoryEntry.Author;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Service;
 import skep.model.VolumeRound;
+import skep.protocol.model.CopyJob.CopyOutcome;
 import skep.spec.DataMounts;
-import skep.view.GroupView;
+import skep.text.Failures;
 
 /// The leader's main loop, and the only writer of the swarm's replicated state.
 ///

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.StackDocument.StackChanges;
 import skep.cluster.manager.LeaderInput.Asked;
 import skep.core.access.Caller;
 import skep.core.deployments.Deployments;
@@ -17,9 +16,10 @@ import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.core.store.ClusterState.RequestOutcome;
 import skep.core.store.Draft;
+import skep.health.GroupView;
 import skep.model.HistoryEntry.Author;
 import skep.model.ModelJson;
-import skep.view.GroupView;
+import skep.protocol.StackDocument.StackChanges;
 
 /// Applies API requests to a draft of the swarm's state.
 ///

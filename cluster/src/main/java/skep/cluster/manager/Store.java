@@ -3,7 +3,7 @@ package skep.cluster.manager;
 import java.util.concurrent.CompletableFuture;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
-import skep.view.GroupView;
+import skep.health.GroupView;
 
 /// The replicated state, as one manager has it. Adapters: the raft group, and the simulation's.
 ///

@@ -11,8 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import skep.base.Failures;
-import skep.client.ReaddressRequest;
 import skep.cluster.api.SwarmTexts;
 import skep.cluster.api.http.JoinClient;
 import skep.cluster.node.Membership.Parts;
@@ -26,6 +24,8 @@ import skep.core.requests.ControlException.Kind;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
+import skep.protocol.ReaddressRequest;
+import skep.text.Failures;
 
 /// Keeps a member's addresses current: follows the host's interfaces and a manager's NAT, applies
 /// what the operator sets, and has the leader record a manager's new address. A worker's address

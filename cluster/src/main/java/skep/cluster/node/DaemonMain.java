@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.base.Directories;
+import skep.base.outgoing.OutgoingHttp;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.CommandHandler;
 import skep.cluster.engine.Engine;
@@ -36,7 +37,6 @@ import skep.ingress.table.IngressTable;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ModelJson;
 import skep.model.Task;
-import skep.outgoing.OutgoingHttp;
 
 /// The `skep daemon` command: runs until it gets a signal.
 public final class DaemonMain {

@@ -25,9 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import skep.base.Directories;
-import skep.base.Failures;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
+import skep.base.outgoing.OutgoingHttp;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.CommandHandler;
 import skep.cluster.api.ManagerAccess;
@@ -46,7 +44,9 @@ import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.Node.NodeState;
-import skep.outgoing.OutgoingHttp;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.text.Failures;
 
 /// The `skep demo` command: three managers and two workers in this process, on loopback, with the
 /// real manager group and the real sessions. Containers are small HTTP servers of this process, or

@@ -13,9 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import skep.client.PastMinute.PastNode;
-import skep.client.PastMinute.PastService;
-import skep.client.PastProblem;
 import skep.cluster.node.agent.SimulatedLoad;
 import skep.cluster.stats.Measures;
 import skep.cluster.stats.Quantity;
@@ -28,6 +25,12 @@ import skep.cluster.stats.SwarmRecord.RecordedHealth;
 import skep.cluster.stats.SwarmRecord.RecordedObjects;
 import skep.cluster.stats.SwarmRecord.RecordedProblem;
 import skep.core.store.ClusterState;
+import skep.health.Problem.Subject;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.problems.PastMinute.PastNode;
+import skep.health.problems.PastMinute.PastService;
+import skep.health.problems.PastProblem;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.model.ClusterObject;
 import skep.model.HistoryEntry;
@@ -36,9 +39,6 @@ import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
 import skep.model.Service;
 import skep.text.ImageName;
-import skep.view.Problem.Subject;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
 
 /// The made-up day before the demo's start. In its night an update leaks memory, its tasks are
 /// killed twice, requests fail, somebody rolls it back, and a worker is down for a while.

@@ -11,8 +11,8 @@ import skep.cluster.node.Membership.Parts;
 import skep.cluster.node.manager.ManagerRuntime;
 import skep.cluster.raft.GroupStore;
 import skep.cluster.session.AgentMessage;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// Messages of one membership in a swarm, from its agent and its manager to {@link Membership}. A
 /// late one must not reach the next membership: "this node was removed" would end a new swarm.

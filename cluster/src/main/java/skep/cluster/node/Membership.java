@@ -40,8 +40,8 @@ import skep.cluster.session.AgentMessage;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.ingress.pem.CaException;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// Membership of this node in a swarm: its files, its addresses and its running parts. It changes
 /// only on the node's own thread ({@link NodeThread}). What managers send arrives in {@link

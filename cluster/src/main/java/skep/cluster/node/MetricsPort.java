@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import skep.base.Failures;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.http.MetricsServer;
-import skep.model.MetricsAddress;
+import skep.spec.MetricsAddress;
+import skep.text.Failures;
 
 /// The TCP port on which this node answers `GET /metrics`, while the swarm has one. A port that is
 /// taken is tried again, and reported once.

@@ -2,8 +2,8 @@ package skep.cluster.node;
 
 import java.util.Optional;
 import skep.cluster.session.AgentMessage;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// Plan of a node: chooses the next step from what is on disk, what runs, and what managers have
 /// sent. Pure. {@link NodeSteps} carries out the steps until nothing is left to do.

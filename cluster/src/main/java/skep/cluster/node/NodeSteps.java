@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.node.Membership.Parts;
@@ -22,8 +21,9 @@ import skep.cluster.node.manager.ManagerRuntime.OutdatedException;
 import skep.cluster.node.state.SavedNode;
 import skep.cluster.node.state.StateDirectory;
 import skep.cluster.session.AgentMessage;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// Carries out the steps that {@link NodePlan} chooses: changes of the role, and restarts of failed
 /// parts. Runs on the node's own thread, except for {@link #role}, {@link #epochSeen} and {@link

@@ -12,9 +12,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import skep.base.Failures;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.text.Failures;
 
 /// Thread that changes what a node is, one thing at a time. Work on it may block.
 final class NodeThread implements AutoCloseable {

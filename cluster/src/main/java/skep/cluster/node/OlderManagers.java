@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
@@ -27,11 +26,12 @@ import skep.cluster.raft.RaftLog;
 import skep.core.dispatch.VersionRule;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
-import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// Keeps this manager out of a group with managers that are too old for it ([VersionRule]). The
 /// checks run before any part of the node starts, and change no stored data. They block.

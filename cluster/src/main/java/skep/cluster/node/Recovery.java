@@ -8,10 +8,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import skep.client.ManagerReport.Survey;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.Recovered;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.MemberState;
 import skep.cluster.api.NodeControl.RecoveryControl;
 import skep.cluster.api.RejoinTicket;
@@ -36,8 +32,12 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.requests.NewEpoch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
-import skep.model.Backup;
-import skep.model.Epoch;
+import skep.protocol.ManagerReport.Survey;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.Recovered;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.model.Backup;
+import skep.protocol.model.Epoch;
 
 /// The ways out of a lost majority. A new epoch of the swarm begins in one place: offline, on the
 /// log of a manager that is stopped for it, in one forced write: the new epoch, the rows of the

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.api.Admission.JoinResponse;
 import skep.cluster.api.Admission.RenewAsk;
 import skep.cluster.api.http.JoinClient;
@@ -27,8 +26,9 @@ import skep.cluster.node.state.SavedNode;
 import skep.cluster.seal.DataKeys;
 import skep.ingress.pem.CaException;
 import skep.ingress.pem.Pem;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// Gets the node its next certificate before the one it has expires. When no manager gives one it
 /// asks again, more often as the end comes near.

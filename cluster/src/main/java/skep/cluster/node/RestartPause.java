@@ -3,9 +3,9 @@ package skep.cluster.node;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import skep.base.Backoff;
-import skep.base.Failures;
 import skep.cluster.loop.ThreadLoop.KnownCauses;
 import skep.cluster.node.NodePlan.Part;
+import skep.text.Failures;
 
 /// Pause between the failure of a part of a node and its restart. It doubles with each failure that
 /// soon follows the last one: 0 s, 1 s, 2 s, 4 s and so on, up to two minutes. Used on the node's

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskNetworks.NetworkAddress;
@@ -21,6 +20,7 @@ import skep.core.overlay.table.OverlayTable.OverlayNetwork;
 import skep.model.IpRange;
 import skep.model.NodeDescription;
 import skep.model.Task;
+import skep.text.Failures;
 
 /// The networks of demo nodes that share one Docker Engine: each is one bridge network, so no VXLAN
 /// is needed. The engine's resolver knows the containers by the names of their services. There are

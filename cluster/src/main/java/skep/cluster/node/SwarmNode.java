@@ -11,13 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.base.Inodes;
 import skep.client.DaemonInfo.Peer;
-import skep.client.DryRun;
-import skep.client.ReaddressRequest;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
@@ -41,12 +36,17 @@ import skep.cluster.seal.UnlockKey;
 import skep.cluster.transfer.Transfers;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
-import skep.model.Epoch;
+import skep.health.GroupView;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
-import skep.view.GroupView;
+import skep.protocol.DryRun;
+import skep.protocol.ReaddressRequest;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// Operations that operators run on this host: init, join, unlock, leave. One step at a time, on a
 /// thread of its own; what the API asks is answered from the last known state.

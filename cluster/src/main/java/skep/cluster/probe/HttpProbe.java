@@ -23,10 +23,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
 import skep.core.urls.ProbeRequest.ProbeProtocol;
+import skep.text.Failures;
 
 /// Sends one `GET` to a port and tells what is behind it.
 public final class HttpProbe {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.jgroups.stack.IpAddress;
-import skep.base.Failures;
+import skep.text.Failures;
 
 /// Logs why connections between managers fail. JGroups tries several times a second, and causes may
 /// alternate, so each cause is logged once until a connection works again. Thread-safe.

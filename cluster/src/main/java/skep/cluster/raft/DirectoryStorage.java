@@ -19,10 +19,10 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import skep.base.Failures;
 import skep.cluster.raft.LogStorage.CorruptLogException;
 import skep.cluster.seal.DataKeys;
 import skep.cluster.seal.SealKey;
+import skep.text.Failures;
 
 /// A log directory with `raft.log`, temporarily `raft.log.new`, and `raft.ack`, the record of what
 /// was acknowledged. Only the owner can access it (0700, files 0600), because the log contains the

@@ -4,7 +4,7 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import skep.cluster.raft.RaftGroupConfig.RaftPorts;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// Filter that separates managers of different epochs: only messages of this manager's epoch pass.
 /// A sender of an earlier epoch is notified; a manager that is notified itself tells its listener.

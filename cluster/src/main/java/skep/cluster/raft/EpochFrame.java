@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import skep.cluster.raft.WireReader.MalformedException;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// A message between managers, with the sender's epoch. In the first epoch it is the bare message,
 /// as in earlier versions. Later, a version byte and the epoch precede it, so versions that know no

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.view.GroupView.RaftRole;
+import skep.health.GroupView.RaftRole;
 
 /// One manager's knowledge of the group, at most one tick old. Only the leader's data about members
 /// is always current.

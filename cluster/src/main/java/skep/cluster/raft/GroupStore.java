@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.Store;
 import skep.cluster.manager.StoreException;
@@ -20,8 +19,9 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
 import skep.core.store.StoreFsm;
-import skep.model.Epoch;
-import skep.view.GroupView;
+import skep.health.GroupView;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// The replicated store on a {@link RaftGroup}: batches are its commands, and cluster states the
 /// result.

@@ -45,10 +45,10 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.ExtendedUUID;
 import org.jgroups.util.LazyThreadFactory;
 import org.jgroups.util.MessageBatch;
-import skep.base.Failures;
 import skep.cluster.raft.AuthenticatedTcp.AddressedMessage;
 import skep.cluster.raft.AuthenticatedTcp.AddressingBundler;
 import skep.cluster.raft.RaftCore.RaftLogging;
+import skep.text.Failures;
 
 /// Transport between managers over JGroups: TCP, with mutual TLS ({@link AuthenticatedTcp}) outside
 /// of tests. Messages are single unicasts without JGroups' own ordering and retransmission, which

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import skep.cluster.raft.LogStorage.LogEnd;
 import skep.cluster.raft.WireReader.MalformedException;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// The state that the records of a log describe, and the format of each kind of record. MicroRaft
 /// keeps the same entries and chunks in memory. Not thread-safe.

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
+import skep.text.Failures;
 
 /// Calls to MicroRaft that have no response yet. Each one ends with a response, after its time
 /// limit, or when the group stops. Loop thread only.

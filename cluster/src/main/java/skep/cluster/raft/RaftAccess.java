@@ -10,8 +10,8 @@ import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.dispatch.HostRule.Presence;
 import skep.core.dispatch.HostRule.Verdict;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.model.Node;
-import skep.view.GroupView;
 
 /// Decides what the holder of a manager's certificate may do at the Raft port. This manager's state
 /// may be old, and only that port can bring it up to date, so a peer is refused only for what the

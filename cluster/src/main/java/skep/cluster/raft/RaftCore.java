@@ -28,9 +28,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
-import skep.base.Failures;
 import skep.cluster.raft.RaftGroupConfig.RaftPorts;
 import skep.cluster.raft.WireReader.MalformedException;
+import skep.text.Failures;
 
 /// Runs MicroRaft on skep's ports. Defects of MicroRaft are fixed in `patched/microraft`; this
 /// class handles the rest. After a failed write, this core closes itself ({@link #close}). Sending

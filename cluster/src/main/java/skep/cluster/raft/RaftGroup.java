@@ -23,12 +23,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import skep.base.Failures;
 import skep.cluster.raft.GroupStatus.LastContact;
 import skep.cluster.raft.LogStorage.LogEnd;
 import skep.cluster.raft.RaftCore.RaftLogging;
 import skep.cluster.raft.RaftGroupConfig.RaftPorts;
-import skep.view.GroupView.RaftRole;
+import skep.health.GroupView.RaftRole;
+import skep.text.Failures;
 
 /// This manager's member of the raft group: proposes commands, reports the leader, and changes
 /// members.

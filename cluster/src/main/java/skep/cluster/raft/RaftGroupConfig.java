@@ -6,7 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import skep.cluster.loop.EventLoop;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// Identity of this manager and the group's first members.
 ///

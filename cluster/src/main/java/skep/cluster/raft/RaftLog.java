@@ -21,7 +21,7 @@ import skep.cluster.raft.LogStorage.LogFile;
 import skep.cluster.raft.LogStorage.NewerLogException;
 import skep.cluster.raft.WireReader.MalformedException;
 import skep.core.store.StoreCodec;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// A manager's persistent raft state: its identity, term and vote, the log, and the newest
 /// snapshot. One file of checked records ({@link LogRecords}) is rewritten after each snapshot; a

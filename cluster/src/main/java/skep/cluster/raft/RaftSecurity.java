@@ -1,7 +1,7 @@
 package skep.cluster.raft;
 
 import javax.net.ssl.SSLContext;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// How peers are authenticated, and what they may do.
 ///

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.cluster.seal.SealKey.SealException;
 import skep.model.ModelJson;
+import skep.text.Failures;
 
 /// File with a node's data key, which seals all other secrets on its disk. The data key is wrapped
 /// by a second key. Without autolock, that key is in the same file, which then opens for everybody

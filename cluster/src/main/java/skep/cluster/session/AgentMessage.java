@@ -18,9 +18,6 @@ import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Certificate;
-import skep.model.CopyJob;
-import skep.model.CopyJob.CopyOutcome;
-import skep.model.Epoch;
 import skep.model.Fields;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
@@ -30,8 +27,11 @@ import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
-import skep.model.VolumeClaim;
 import skep.model.VolumeRound;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.CopyJob.CopyOutcome;
+import skep.protocol.model.Epoch;
+import skep.protocol.model.VolumeClaim;
 
 /// A message of a session between a node's agent and the leader's dispatcher. Messages of one
 /// session arrive in order; a broken connection loses those in transit.

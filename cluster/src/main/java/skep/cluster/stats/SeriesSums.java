@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import skep.client.StatsPoint;
-import skep.client.StatsSeries;
-import skep.model.SeriesKind;
-import skep.view.NaturalOrder;
+import skep.health.NaturalOrder;
+import skep.protocol.StatsPoint;
+import skep.protocol.StatsSeries;
+import skep.protocol.model.SeriesKind;
 
 /// Adds up frames to series: first the nodes of each minute, then the minutes of each step. Minutes
 /// may come in any order. Not thread-safe.

@@ -13,7 +13,7 @@ import java.util.zip.Inflater;
 import skep.cluster.stats.SwarmRecord.RecordedHealth;
 import skep.cluster.stats.SwarmRecord.RecordedObjects;
 import skep.model.ModelJson;
-import skep.model.SeriesKind;
+import skep.protocol.model.SeriesKind;
 
 /// Reads the sections of frames; a malformed one gives no result. Not thread-safe.
 // Each buffer wraps its array from the start, and ordinals are part of the format.

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.zip.Deflater;
-import skep.client.PastMinute.PastNode;
 import skep.cluster.stats.StatsFrame.FrameSource;
+import skep.health.problems.PastMinute.PastNode;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 

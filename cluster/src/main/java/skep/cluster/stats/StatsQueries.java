@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import skep.client.Incident;
-import skep.client.PastMinute;
-import skep.client.PastProblem;
-import skep.client.StatsHistory;
-import skep.client.StatsSeries;
 import skep.cluster.stats.SwarmRecord.RecordedHealth;
 import skep.cluster.stats.SwarmRecord.RecordedObjects;
 import skep.cluster.stats.SwarmRecord.RecordedProblem;
-import skep.view.Problem.Subject;
+import skep.health.Problem.Subject;
+import skep.health.problems.Incident;
+import skep.health.problems.PastMinute;
+import skep.health.problems.PastProblem;
+import skep.protocol.StatsHistory;
+import skep.protocol.StatsSeries;
 
 /// Answers questions about the past from a manager's files, one hour at a time. Blocks.
 ///

@@ -1,6 +1,6 @@
 package skep.cluster.stats;
 
-import skep.model.SeriesKind;
+import skep.protocol.model.SeriesKind;
 
 /// The numbers of one subject in a frame.
 ///

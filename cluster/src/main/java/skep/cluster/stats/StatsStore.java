@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
-import skep.base.Failures;
+import skep.text.Failures;
 
 /// A manager's frames, in one append-only file for each hour. Nothing is forced to disk: the other
 /// managers have copies. Hours count from 1970. Thread-safe; methods block.

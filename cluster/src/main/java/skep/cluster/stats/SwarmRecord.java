@@ -2,9 +2,9 @@ package skep.cluster.stats;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
-import skep.client.PastMinute.PastNode;
-import skep.client.PastMinute.PastService;
-import skep.client.PastProblem;
+import skep.health.problems.PastMinute.PastNode;
+import skep.health.problems.PastMinute.PastService;
+import skep.health.problems.PastProblem;
 import skep.model.Fields;
 
 /// The swarm's state in one minute. It has two parts, because a search for incidents reads only the

@@ -12,9 +12,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.client.DaemonDialer;
-import skep.client.TransferGrant;
+import skep.protocol.TransferGrant;
+import skep.text.Failures;
 
 /// The connections that this manager expects for announced grants. Each is accepted once, from the
 /// node that the grant names, until the grant expires. Thread-safe.

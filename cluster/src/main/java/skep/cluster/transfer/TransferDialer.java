@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
 import skep.client.DaemonDialer;
 import skep.client.HttpReader;
 import skep.client.StreamConnection;
-import skep.client.TransferGrant;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.ca.SwarmTls;
 import skep.ingress.pem.CaException;
 import skep.model.Node.NodeRole;
+import skep.protocol.TransferGrant;
+import skep.text.Failures;
 
 /// Connects to the swarm port of the manager that a grant names, with mutual TLS. Thread-safe.
 public final class TransferDialer implements Transfers.Dialer {

@@ -1,8 +1,8 @@
 package skep.cluster.transfer;
 
 import java.io.IOException;
-import skep.client.TransferGrant;
-import skep.client.TransferStream;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferStream;
 
 /// Serves one kind of transfer on its target node.
 @FunctionalInterface

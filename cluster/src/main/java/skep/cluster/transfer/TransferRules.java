@@ -3,8 +3,6 @@ package skep.cluster.transfer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import skep.client.PushedImages;
-import skep.client.TransferRequest;
 import skep.core.images.ImageCopies;
 import skep.core.store.ClusterState;
 import skep.core.volumes.CopyImages;
@@ -13,7 +11,9 @@ import skep.core.volumes.UsedTrees;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
-import skep.tree.TreeExchange;
+import skep.protocol.PushedImages;
+import skep.protocol.TransferRequest;
+import skep.protocol.tree.TreeExchange;
 
 /// The leader's decisions about a transfer. Pure.
 public final class TransferRules {

@@ -12,14 +12,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.base.Inodes;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
+import skep.text.Failures;
 
 /// A node's transfers: it opens them, serves them and, as a manager, relays them. Thread-safe.
 public final class Transfers implements AutoCloseable {

@@ -10,13 +10,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
-import skep.base.Failures;
+import skep.base.outgoing.OutgoingHttp;
+import skep.base.outgoing.RetryAfter;
 import skep.cluster.manager.jobs.Notifier.Delivery;
 import skep.cluster.manager.jobs.Notifier.NoticeSender;
 import skep.core.notices.WebhookKind;
 import skep.model.Webhook.Notice;
-import skep.outgoing.OutgoingHttp;
-import skep.outgoing.RetryAfter;
+import skep.text.Failures;
 
 /// Sends a notice as JSON in a POST request. Any status from 200 to 299 means that it has arrived.
 /// Problems never contain the address, which is a secret.

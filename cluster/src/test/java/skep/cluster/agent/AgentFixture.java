@@ -24,8 +24,8 @@ import skep.cluster.engine.embedded.ServerlessEngine;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
-import skep.model.Epoch;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.protocol.model.Epoch;
 
 /// An agent between the embedded engine and fake managers, in virtual time. A gate delays each call
 /// of the engine by 10 ms, and a stop by 2 s.

@@ -33,7 +33,6 @@ import skep.core.reconcile.CauseChecks;
 import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.EngineDescription;
@@ -45,6 +44,7 @@ import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
+import skep.protocol.model.Epoch;
 
 /// An agent's sessions, tasks and container names.
 class AgentTest extends AgentFixture {

@@ -18,7 +18,6 @@ import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.session.AgentMessage;
 import skep.core.volumes.RoundRules;
 import skep.model.ContainerSpec;
-import skep.model.Epoch;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -26,7 +25,8 @@ import skep.model.Volume;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
-import skep.model.VolumeClaim;
+import skep.protocol.model.Epoch;
+import skep.protocol.model.VolumeClaim;
 
 /// An agent whose tasks mount volumes.
 class AgentVolumesTest extends AgentFixture {

@@ -19,11 +19,11 @@ import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.ComposeLabels;
-import skep.model.Epoch;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskProbe;
+import skep.protocol.model.Epoch;
 
 /// The agent runs the health check of a successor before the Engine does, in virtual time.
 class EarlyHealthTest extends AgentFixture {

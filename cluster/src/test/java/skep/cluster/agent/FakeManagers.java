@@ -15,10 +15,10 @@ import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.cluster.session.SessionLink.SessionHandler;
 import skep.cluster.sim.SimScheduler;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
+import skep.protocol.model.Epoch;
 
 /// Managers `m1` to `m3` as an agent sees them: one leads and remembers what it is told; the others
 /// name the leader or do not answer.

@@ -22,7 +22,6 @@ import skep.core.orchestrator.TaskOrders;
 import skep.core.reconcile.CauseChecks;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
-import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -30,6 +29,7 @@ import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
 import skep.model.TaskProbe;
 import skep.model.TaskSpec;
+import skep.protocol.model.Epoch;
 import skep.spec.StartTimeout;
 
 /// A task of `skep up` whose health check fails, from the start or later, in virtual time.

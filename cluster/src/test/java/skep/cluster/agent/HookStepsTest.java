@@ -15,10 +15,10 @@ import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.reconcile.CauseChecks;
 import skep.model.ContainerHooks;
 import skep.model.ContainerHooks.Hook;
-import skep.model.Epoch;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
+import skep.protocol.model.Epoch;
 
 /// `post_start` and `pre_stop` in virtual time. Each list of hooks takes 5 s.
 class HookStepsTest extends AgentFixture {

@@ -1,7 +1,7 @@
 package skep.cluster.agent;
 
 import java.util.concurrent.CompletableFuture;
-import skep.model.CopyJob.CopyOutcome;
+import skep.protocol.model.CopyJob.CopyOutcome;
 
 /// Stand-ins for the services of a node that a test of its agent does not need.
 public final class NoServices {

@@ -23,8 +23,8 @@ import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
-import skep.model.VolumeClaim;
 import skep.model.VolumeRound;
+import skep.protocol.model.VolumeClaim;
 
 /// The node has a volume `data` that was made by hand.
 class VolumeTrackerTest {

@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
-import skep.client.SwarmEvent;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
 import skep.model.ModelJson;
 import skep.model.Service;
+import skep.protocol.SwarmEvent;
 
 class EventLogTest {
   private static final Duration NO_WAIT = Duration.ZERO;

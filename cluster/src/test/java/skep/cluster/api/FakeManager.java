@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import skep.client.ManagerReport.HeardNodes;
-import skep.client.NetworkProblem;
 import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.StoreException;
@@ -20,10 +18,12 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
+import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.model.Cluster.JoinTokens;
 import skep.model.HistoryEntry.Author;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport.HeardNodes;
+import skep.protocol.NetworkProblem;
 
 /// A manager that holds a state and notes what it is asked.
 public final class FakeManager implements ManagerAccess {

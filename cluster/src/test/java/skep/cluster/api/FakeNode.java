@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.DaemonInfo.Peer;
-import skep.client.DryRun;
-import skep.client.ReaddressRequest;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.api.NodeControl.NodeInfo;
 import skep.cluster.api.NodeControl.RecoveryControl;
 import skep.cluster.overlay.Overlay;
 import skep.model.NodeDescription;
+import skep.protocol.DryRun;
+import skep.protocol.ReaddressRequest;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
 
 /// A node that is what the test says.
 public final class FakeNode implements NodeControl {

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
-import skep.client.SwarmEvent;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.core.access.Caller;
@@ -37,6 +36,7 @@ import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
+import skep.protocol.SwarmEvent;
 
 /// A kind of stored objects that is in this file only.
 class MadeUpKindTest {

@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.core.SampleGroup;
 import skep.core.store.Draft;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
@@ -18,8 +20,6 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskBuilder;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
 
 /// A swarm of two managers and a worker that runs `web` with two tasks.
 public final class SampleSwarm {

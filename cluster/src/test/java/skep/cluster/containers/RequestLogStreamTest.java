@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import skep.client.LogLine;
 import skep.ingress.RequestLog;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
 
 class RequestLogStreamTest {
   private static final Duration SHORT = Duration.ofMillis(10);

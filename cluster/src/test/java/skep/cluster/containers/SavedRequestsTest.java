@@ -21,8 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Directories;
 import skep.base.testing.Await;
-import skep.client.AnsweredRequest;
-import skep.client.LogLine;
 import skep.ingress.AccessFiles;
 import skep.ingress.AccessLine;
 import skep.ingress.RequestLog;
@@ -30,6 +28,8 @@ import skep.ingress.RequestSource;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.RequestHead;
 import skep.model.ModelJson;
+import skep.protocol.AnsweredRequest;
+import skep.protocol.LogLine;
 
 /// The access log's files, and how they are read together with the requests in memory.
 class SavedRequestsTest implements RequestSource {

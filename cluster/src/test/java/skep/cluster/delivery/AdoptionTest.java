@@ -16,13 +16,13 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.TransferStream;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.transfer.Connections;
 import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage.ImageVariant;
-import skep.oci.ImageConfig;
-import skep.oci.LayerExchange;
+import skep.protocol.TransferStream;
+import skep.protocol.oci.ImageConfig;
+import skep.protocol.oci.LayerExchange;
 
 /// A node with the containerd store adopts an image that it has built as a pushed image.
 class AdoptionTest {

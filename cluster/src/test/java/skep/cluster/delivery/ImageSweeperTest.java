@@ -17,7 +17,7 @@ import skep.cluster.delivery.ImageSweeper.NodeImageList;
 import skep.cluster.delivery.PulledImages.Pull;
 import skep.cluster.delivery.PulledImages.PulledImage;
 import skep.cluster.engine.embedded.EmbeddedEngine;
-import skep.model.ImageSync.ImageOrders;
+import skep.protocol.model.ImageSync.ImageOrders;
 
 class ImageSweeperTest {
   @AutoClose

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.ArchiveSource;
 import skep.cluster.engine.EngineImages.LocalTags;
-import skep.oci.ImageConfig;
+import skep.protocol.oci.ImageConfig;
 
 /// The engine lists an image before it is on disk.
 class InterruptedLoadTest {

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
-import skep.client.NetworkProblem;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.AgentMessage.OverlayServed;
 import skep.cluster.session.AgentMessage.PathsPinged;
@@ -19,6 +18,7 @@ import skep.core.overlay.table.PathPing;
 import skep.core.reconcile.World;
 import skep.model.Network;
 import skep.model.Node.NodeState;
+import skep.protocol.NetworkProblem;
 
 /// Three nodes in one network report their pings to the leader, every 10 s.
 class BlockedPathsTest {

@@ -16,9 +16,9 @@ import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// A dispatcher of the swarm's second epoch.
 class DispatcherEpochTest {

@@ -32,7 +32,6 @@ import skep.model.ClusterSpec;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ContainerSpec.PullOptions;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -52,6 +51,7 @@ import skep.model.StoredFile.SecretReference;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.protocol.model.Epoch;
 
 class DispatcherTest {
   private final SimScheduler world = new SimScheduler(1);

@@ -14,12 +14,12 @@ import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.protocol.model.Epoch;
 
 /// Two hosts ask a dispatcher for the session of one node.
 class HostWatchTest {

@@ -31,11 +31,9 @@ import skep.ingress.table.IngressTable.HttpChange;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.RouteOutcomes;
-import skep.model.ClientAddress;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec.IngressConfig;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Maintenance;
 import skep.model.Maintenance.MaintenanceScope;
@@ -58,6 +56,8 @@ import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskBuilder;
+import skep.protocol.model.Epoch;
+import skep.spec.ClientAddress;
 
 /// How nodes get the ingress table, and how a task that is to stop waits until none of them sends
 /// it anything.

@@ -15,13 +15,13 @@ import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
 import skep.model.SkepVersion;
+import skep.protocol.model.Epoch;
 
 /// The agent of a worker that is too old asks a dispatcher for a session.
 class OldWorkerTest {

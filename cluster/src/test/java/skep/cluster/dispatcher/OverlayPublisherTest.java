@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import skep.client.NetworkProblem;
 import skep.cluster.session.AgentMessage.OverlayNetworks;
 import skep.cluster.session.AgentMessage.OverlayServed;
 import skep.cluster.session.SessionLink;
 import skep.cluster.sim.SimScheduler;
 import skep.core.reconcile.World;
 import skep.model.Network;
+import skep.protocol.NetworkProblem;
 
 class OverlayPublisherTest {
   private final SimScheduler world = new SimScheduler(1);

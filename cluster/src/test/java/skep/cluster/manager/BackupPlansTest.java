@@ -25,6 +25,11 @@ import skep.core.volumes.BackupRuns;
 import skep.core.volumes.BackupSources;
 import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.core.volumes.RetentionGuard;
+import skep.health.BackupText;
+import skep.health.Problem;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmReports;
 import skep.model.BackupPlan.BackupMethod;
 import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
@@ -48,11 +53,6 @@ import skep.model.StoredFile.Secret;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.spec.ProjectBackup;
-import skep.view.BackupText;
-import skep.view.Problem;
-import skep.watch.ProblemList;
-import skep.watch.SwarmData;
-import skep.watch.SwarmReports;
 
 /// What the leader decides about backups. Every decision is made by a new object from the stored
 /// state alone, as by a new leader.

@@ -23,6 +23,8 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreCodec;
 import skep.core.store.StoredObjects;
+import skep.health.GroupView;
+import skep.health.TaskHealth;
 import skep.model.BackupRunBuilder;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
@@ -56,8 +58,6 @@ import skep.model.VolumeBackup.BackupSource;
 import skep.model.VolumeMove;
 import skep.model.Webhook;
 import skep.spec.BackupOptions;
-import skep.view.GroupView;
-import skep.view.TaskHealth;
 
 /// What the history records of requests and failures, what it hides, and what it keeps.
 class ChangeHistoryTest {

@@ -10,13 +10,13 @@ import skep.core.volumes.CopyFacts;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.RoundRules;
 import skep.core.volumes.VolumeFacts;
-import skep.model.CopyJob;
-import skep.model.CopyJob.CopyAction;
-import skep.model.CopyJob.CopyOutcome;
-import skep.model.CopyJob.ReplacedData;
 import skep.model.CopyLocation;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.VolumeRound;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.CopyJob.CopyAction;
+import skep.protocol.model.CopyJob.CopyOutcome;
+import skep.protocol.model.CopyJob.ReplacedData;
 
 /// The copy jobs of a {@link DataWorld}, which end only when a test says so.
 record CopyingNodes(DataWorld swarm) {

@@ -24,6 +24,7 @@ import skep.core.store.StoredObjects;
 import skep.core.volumes.NodeOrders;
 import skep.core.volumes.RoundRules;
 import skep.core.volumes.VolumeFacts;
+import skep.health.GroupView.RaftRole;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
@@ -42,9 +43,8 @@ import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
-import skep.model.VolumeClaim;
 import skep.model.VolumeRound;
-import skep.view.GroupView.RaftRole;
+import skep.protocol.model.VolumeClaim;
 
 /// A {@link World} of three nodes with disks, whose users send real requests. Its agents create and
 /// mark volumes but check nothing, so that tests see what the leader alone decides.

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import skep.cluster.manager.jobs.GroupMembership.GroupMembers;
 import skep.cluster.sim.SimScheduler;
 import skep.core.SampleGroup;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
-import skep.view.Quorum;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
+import skep.health.Quorum;
 
 /// A group whose dead members never catch up, and which holds the one who asks to the rules.
 public final class FakeGroup implements GroupMembers {

@@ -11,8 +11,8 @@ import skep.core.SampleGroup;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreFsm;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 
 /// A manager group of one that obeys the test: it leads when told, and fails proposals when told.
 public final class FakeStore implements Store {

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.client.OtherSide;
-import skep.client.OtherSide.OtherCopy;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.model.Node.NodeState;
 import skep.model.StandbyPolicy;
+import skep.protocol.OtherSide;
+import skep.protocol.OtherSide.OtherCopy;
 
 /// The kept side has the volumes `data` and `wal` on n2. The other side of a recovery has n3.
 class KeptHomesTest {

@@ -24,12 +24,12 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
 import skep.core.volumes.VolumeFacts;
+import skep.health.GroupView.RaftRole;
 import skep.model.ComposeLabels;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.ServiceSpec;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.view.GroupView.RaftRole;
 
 /// The leader's work for a project grows with its size, not with the square. Work is counted in
 /// allocated bytes, which the machine's load does not change.

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import skep.client.StackDocument.StackChanges;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.cluster.sim.SimScheduler;
@@ -31,6 +30,7 @@ import skep.model.HistoryEntry.Author;
 import skep.model.ModelJson;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.protocol.StackDocument.StackChanges;
 
 /// What happens to requests and reports when the log does not take them.
 final class LeaderLoopTest {

@@ -13,8 +13,8 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 
 /// A store of one manager, in memory, whose proposals fail as told.
 public final class MemoryStore implements Store {

@@ -20,12 +20,12 @@ import skep.model.Node.NodeStatus;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Resources;
-import skep.model.RebootTurn;
 import skep.model.ServiceSpec;
 import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
+import skep.spec.RebootTurn;
 
 /// What the leader does with the tasks of a node that is paused for its reboot.
 class NodeRebootsTest {

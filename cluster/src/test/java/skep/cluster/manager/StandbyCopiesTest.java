@@ -17,9 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.api.view.VolumeView;
 import skep.core.requests.ControlRequest;
 import skep.core.volumes.CopyJobs;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmReports;
 import skep.model.BackupResultBuilder;
-import skep.model.CopyJob;
-import skep.model.CopyJob.CopyAction;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
@@ -30,10 +31,9 @@ import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
 import skep.model.TaskSpec.ResourceRequirements;
 import skep.model.VolumeBackup;
-import skep.model.VolumeInfo;
-import skep.watch.ProblemList;
-import skep.watch.SwarmData;
-import skep.watch.SwarmReports;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.CopyJob.CopyAction;
+import skep.protocol.model.VolumeInfo;
 
 /// Standby copies and promotions on the pure pass.
 class StandbyCopiesTest {

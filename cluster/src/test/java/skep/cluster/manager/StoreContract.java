@@ -15,9 +15,9 @@ import skep.core.store.ClusterState;
 import skep.core.store.ClusterState.RequestOutcome;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
+import skep.health.GroupView;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
-import skep.view.GroupView;
 
 /// What every store owes its managers. Run on each store by a test class that implements it, with
 /// three managers; a group may be used again by the next test.

@@ -13,6 +13,7 @@ import skep.core.reconcile.World;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Draft;
+import skep.health.GroupView;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.ServiceMode;
@@ -20,7 +21,6 @@ import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.TaskImage;
 import skep.model.TaskSpec;
-import skep.view.GroupView;
 
 /// Which updates of a service replace its tasks.
 final class TemplateChangesTest {

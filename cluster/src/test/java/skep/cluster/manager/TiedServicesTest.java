@@ -22,19 +22,19 @@ import skep.core.requests.SampleDeploys;
 import skep.core.volumes.TieWarnings;
 import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
-import skep.model.DevicePaths;
-import skep.model.DiscoveryRole;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
-import skep.model.SharedNetwork;
-import skep.model.SoftMemoryLimit;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
 import skep.model.TaskSpec.RestartPolicy;
+import skep.spec.DevicePaths;
+import skep.spec.DiscoveryRole;
+import skep.spec.SharedNetwork;
+import skep.spec.SoftMemoryLimit;
 import skep.text.Value;
 
 /// Services that must share a node, and those that need its devices.

@@ -16,8 +16,8 @@ import skep.core.orchestrator.AwaitedPorts;
 import skep.model.ComposeLabels;
 import skep.model.RolloutLabels;
 import skep.model.ServiceSpec;
-import skep.model.SharedNetwork;
 import skep.model.TaskProbe;
+import skep.spec.SharedNetwork;
 
 /// What a deployment by `skep up` says about the order of updates, and does with a failed one.
 final class UpdatePlanTest {

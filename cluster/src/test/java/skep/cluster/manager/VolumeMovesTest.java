@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import skep.client.TransferRequest;
 import skep.cluster.transfer.TransferRules;
 import skep.core.SampleRecords;
 import skep.core.requests.ControlRequest;
@@ -22,8 +21,6 @@ import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.VolumeReports;
 import skep.model.ClusterObject.Version;
-import skep.model.CopyJob;
-import skep.model.CopyJob.CopyAction;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -38,6 +35,9 @@ import skep.model.TaskSpec.RestartPolicy;
 import skep.model.Volume.SetAside;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
+import skep.protocol.TransferRequest;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.CopyJob.CopyAction;
 
 /// Moves and restores, phase by phase, on the pure pass.
 class VolumeMovesTest {

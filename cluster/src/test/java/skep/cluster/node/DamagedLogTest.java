@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import skep.client.ApiException;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.SampleSwarm;
+import skep.health.GroupView;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
-import skep.view.GroupView;
 
 /// Managers whose log is damaged while their daemon does not run.
 @Tag("lab")

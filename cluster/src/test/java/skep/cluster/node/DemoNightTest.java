@@ -15,7 +15,7 @@ import skep.client.ApiClient;
 import skep.cluster.api.CommandHandler;
 import skep.common.SystemApi;
 import skep.model.HistoryEntry;
-import skep.model.SeriesKind;
+import skep.protocol.model.SeriesKind;
 
 /// The demo's night is the same in its history, its incidents and its numbers.
 @Tag("slow")

@@ -24,8 +24,6 @@ import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.StackDocument.StackChanges;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.StackFile;
 import skep.cluster.api.CommandHandler;
 import skep.cluster.api.JsonList;
@@ -43,6 +41,8 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.protocol.StackDocument.StackChanges;
+import skep.protocol.SwarmRequests.JoinRequest;
 import skep.text.JsonText;
 
 /// A whole swarm in this process: three managers and two workers.

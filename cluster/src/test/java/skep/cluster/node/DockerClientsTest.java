@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
-import skep.client.StackDocument.StackChanges;
 import skep.cluster.Programs;
 import skep.cluster.StackFile;
 import skep.common.SystemApi;
@@ -40,6 +39,7 @@ import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.model.ModelJson;
 import skep.model.Service;
+import skep.protocol.StackDocument.StackChanges;
 import skep.text.JsonText;
 
 /// Docker's own clients against daemons in this process: the docker program, the Python library and

@@ -17,9 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.backup.BackupException;
-import skep.backup.BackupFile;
-import skep.backup.BackupSecret;
 import skep.cluster.node.manager.SwarmBackups;
 import skep.cluster.node.state.ReplayedState;
 import skep.cluster.raft.DirectoryStorage;
@@ -36,6 +33,9 @@ import skep.model.Node.NodeState;
 import skep.model.Node.Reachability;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
+import skep.protocol.backup.BackupException;
+import skep.protocol.backup.BackupFile;
+import skep.protocol.backup.BackupSecret;
 
 /// What the last version without feature levels (commit 6af96ed) wrote: every field of every object
 /// and message was set. It is read, and written back without the loss or change of a single name or

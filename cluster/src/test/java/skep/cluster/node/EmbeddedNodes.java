@@ -6,11 +6,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.node.state.NodeSettings;
 import skep.core.SampleRecords;
+import skep.protocol.SwarmRequests.InitRequest;
 
 /// Nodes with the embedded engine and no ingress.
 final class EmbeddedNodes {

@@ -11,7 +11,6 @@ import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.client.ManagerReport.Survey;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.SwarmTexts;
@@ -23,6 +22,7 @@ import skep.cluster.node.manager.SwarmBackups;
 import skep.cluster.node.state.StateDirectory;
 import skep.model.ModelJson;
 import skep.model.Node.NodeState;
+import skep.protocol.ManagerReport.Survey;
 
 /// Nodes whose certificates expire while their daemons do not run.
 final class ExpiredCertificateTest extends NodesTest {

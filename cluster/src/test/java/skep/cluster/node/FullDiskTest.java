@@ -13,8 +13,8 @@ import skep.base.Subprocess;
 import skep.client.ApiException;
 import skep.client.SwarmStatus;
 import skep.cluster.api.SampleSwarm;
+import skep.health.QuorumText;
 import skep.model.ModelJson;
-import skep.view.QuorumText;
 
 /// Three managers, of which the leader has its state on a small file system of its own.
 @Tag("lab")

@@ -32,8 +32,6 @@ import skep.base.Directories;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.SwarmRequests.JoinRequest;
-import skep.client.TransferRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.Admission.RenewAsk;
 import skep.cluster.api.ApiRequest;
@@ -65,13 +63,15 @@ import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.ClusterSpec.EncryptionConfig;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.RootKey;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.TransferRequest;
+import skep.protocol.model.Epoch;
 
 /// Certificates, roots and locks of whole swarms in this process, with real sockets and disks.
 @Tag("lab")

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.NodeControl.Step;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// A node that leaves a swarm and begins another one. Parts of the first one may still speak.
 @Timeout(LIMIT_SECONDS)

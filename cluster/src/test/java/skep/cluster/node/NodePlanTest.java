@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.node.NodePlan.NodeStep;
 import skep.cluster.node.NodePlan.Part;
 import skep.cluster.session.AgentMessage;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// What is on disk, what runs and what the swarm says, and the step that follows. Managers are
 /// written with their raft id, `manager:r1`, and with the epoch they run in, `runs@2`.

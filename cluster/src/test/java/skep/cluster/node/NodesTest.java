@@ -14,8 +14,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.CommandHandler;
 import skep.cluster.engine.EngineDialer;
@@ -30,6 +28,8 @@ import skep.model.ClusterSpec.CaConfig;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task.TaskState;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
 
 /// Real daemons in this process, each with an engine without containers, by their names.
 abstract class NodesTest {

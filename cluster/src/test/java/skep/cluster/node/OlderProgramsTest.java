@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.api.Admission.JoinAsk;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.http.JoinClient;
@@ -41,12 +40,13 @@ import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
 import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.SkepVersion;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.model.Epoch;
 
 /// Real daemons meet clients, joining hosts and managers of 0.9.0.
 final class OlderProgramsTest extends NodesTest {

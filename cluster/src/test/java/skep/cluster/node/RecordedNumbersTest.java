@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 import skep.base.Directories;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.client.PastProblem;
 import skep.cluster.stats.StatsTicker;
 import skep.common.SystemApi;
-import skep.model.SeriesKind;
+import skep.health.problems.PastProblem;
 import skep.model.Task.TaskState;
+import skep.protocol.model.SeriesKind;
 
 /// Recording in a whole swarm in this process. It waits for a real minute to end.
 @Tag("slow")

@@ -17,16 +17,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.client.ApiClient;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.node.state.StateDirectory;
 import skep.common.watch.SwarmWatch;
 import skep.core.history.Timeline;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.problems.SwarmView;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.watch.SwarmView;
+import skep.protocol.SwarmRequests.RestoreRequest;
 
 /// Nodes that their swarm has left behind return under their old ids.
 @Tag("lab")

@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
-import skep.backup.BackupException;
-import skep.backup.BackupFile;
-import skep.backup.BackupSecret;
 import skep.cluster.node.state.StateDirectory;
 import skep.cluster.seal.SealKey;
-import skep.model.Backup;
 import skep.model.ModelJson;
+import skep.protocol.backup.BackupException;
+import skep.protocol.backup.BackupFile;
+import skep.protocol.backup.BackupSecret;
+import skep.protocol.model.Backup;
 
 /// The files that a release's own jar has written under `lab/release-data`.
 public record ReleaseData(int level) {

@@ -13,7 +13,6 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.backup.BackupException;
 import skep.base.Directories;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.node.manager.SwarmAdmission;
@@ -29,6 +28,7 @@ import skep.core.store.StoreCodec;
 import skep.ingress.pem.CaException;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
+import skep.protocol.backup.BackupException;
 
 /// This build opens the state directory and the backup of each release, and writes their content
 /// back without the loss or change of a name or value. No daemon starts, so the certificates may

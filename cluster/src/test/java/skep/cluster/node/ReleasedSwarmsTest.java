@@ -9,7 +9,6 @@ import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.node.address.HostPort;
@@ -20,12 +19,13 @@ import skep.cluster.node.state.SavedNode;
 import skep.cluster.node.state.StateDirectory;
 import skep.core.store.ClusterState;
 import skep.ingress.pem.CaException;
-import skep.model.Backup;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.Secret;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.model.Backup;
 
 /// A daemon of this build starts on the state directory of each release, and restores its backup.
 /// It then leads the swarm, shows the stored objects, and runs a new service.

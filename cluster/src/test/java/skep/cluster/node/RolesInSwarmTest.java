@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Timeout;
 import skep.client.ApiClient;
 import skep.cluster.api.SampleSwarm;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.view.GroupView;
 
 /// Real daemons in one process, three managers and two workers, change their roles while a service
 /// runs on all of them. Each test leaves the swarm with three managers.

@@ -9,7 +9,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.AgentListener;
@@ -33,6 +32,7 @@ import skep.cluster.transport.WebSocketConnector;
 import skep.ingress.log.DaemonLog;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.Resources;
+import skep.protocol.SwarmRequests.JoinRequest;
 
 /// Many workers in one process, for `lab/capacity-bench`. Joins, certificates, sessions, agents and
 /// recorders are the real ones; the engine is the embedded one, without a server for each task.

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.node.address.Addresses;
@@ -20,6 +19,7 @@ import skep.cluster.node.join.Joining;
 import skep.cluster.node.state.NodeSettings;
 import skep.cluster.node.state.StateDirectory;
 import skep.core.store.ClusterState;
+import skep.protocol.SwarmRequests.JoinRequest;
 
 @Timeout(120)
 class SlowJoinTest {

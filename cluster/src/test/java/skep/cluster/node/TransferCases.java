@@ -15,13 +15,13 @@ import org.junit.jupiter.api.TestInstance;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.node.address.HostPort;
 import skep.cluster.transfer.TransferDialer;
 import skep.cluster.transfer.Transfers;
 import skep.model.ModelJson;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 
 /// Transfers in a swarm of three managers (nodes 1 to 3) and two workers. [DemoTest] runs these
 /// tests on its swarm.

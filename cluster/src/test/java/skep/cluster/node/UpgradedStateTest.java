@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.backup.BackupException;
 import skep.cluster.ca.RandomIds;
 import skep.cluster.node.manager.SwarmBackups;
 import skep.core.orchestrator.Dirty;
@@ -18,6 +17,7 @@ import skep.core.store.Draft;
 import skep.core.store.StoreCodec;
 import skep.core.store.StoredObjects;
 import skep.model.Task;
+import skep.protocol.backup.BackupException;
 
 /// The first passes after an upgrade run while the nodes' descriptions are still those of the old
 /// release.

@@ -18,20 +18,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.client.ApiException;
-import skep.client.SwarmRequests.JoinRequest;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.node.state.EpochFile;
 import skep.core.SampleRecords;
 import skep.core.requests.ControlException;
-import skep.model.Backup;
 import skep.model.Cluster;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.DispatcherConfig;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.model.Backup;
 
 /// Two managers and a worker in this process, and all that can be done when a manager is lost.
 @Tag("lab")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.seal.DataKeys;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// Prints how long a write takes in a group of three managers that keep an {@link AckRecord}, and
 /// in one that keeps none, in turns.

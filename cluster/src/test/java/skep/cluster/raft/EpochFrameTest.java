@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import skep.cluster.raft.WireReader.MalformedException;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// The wire form around messages between managers: once it is out, it stays.
 class EpochFrameTest {

@@ -24,7 +24,7 @@ import skep.cluster.manager.StoreContract;
 import skep.cluster.raft.JGroupsTransport.JGroupsConfig;
 import skep.cluster.raft.RaftGroupConfig.RaftPorts;
 import skep.cluster.raft.RaftGroupConfig.RaftTiming;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// Three real managers in one JVM, on loopback, with logs on disk. They serve all tests; one that
 /// was killed comes back from its log for the next.

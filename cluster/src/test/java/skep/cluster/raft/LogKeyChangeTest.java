@@ -14,7 +14,7 @@ import skep.base.Directories;
 import skep.cluster.raft.LogStorage.LogFile;
 import skep.cluster.seal.DataKeys;
 import skep.cluster.seal.SealKey;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 class LogKeyChangeTest {
   @TempDir private Path directory;

@@ -14,12 +14,12 @@ import skep.cluster.api.SampleSwarm;
 import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
 
 class RaftAccessTest {
   private static final Instant WRITTEN = SampleSwarm.T;

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Await;
 import skep.cluster.raft.JGroupsTransport.JGroupsConfig;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// Real managers in one JVM: JGroups on loopback with mutual TLS, logs on disk.
 @Tag("lab")

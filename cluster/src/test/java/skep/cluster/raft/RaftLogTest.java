@@ -27,7 +27,7 @@ import skep.cluster.raft.LogStorage.CorruptLogException;
 import skep.cluster.seal.SealKey;
 import skep.core.store.Batch;
 import skep.core.store.StoreCodec;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 class RaftLogTest {
   /// Written by commit 6af96ed: three entries, the last of them cut short.

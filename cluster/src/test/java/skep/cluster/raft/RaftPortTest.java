@@ -51,9 +51,9 @@ import skep.cluster.ca.NodeIdentity;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.raft.JGroupsTransport.JGroupsConfig;
 import skep.core.store.ClusterState;
-import skep.model.Epoch;
+import skep.health.GroupView;
 import skep.model.Node.NodeRole;
-import skep.view.GroupView;
+import skep.protocol.model.Epoch;
 
 /// The Raft port of manager `a` on loopback with mutual TLS. Its peers are real transports, or bare
 /// sockets where a test must control each message. Node `x` has the raft id `rx`.

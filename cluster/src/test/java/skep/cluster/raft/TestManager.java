@@ -29,7 +29,7 @@ import skep.cluster.raft.RaftGroup.AppliedCommand;
 import skep.cluster.raft.RaftGroupConfig.RaftListener;
 import skep.cluster.raft.RaftGroupConfig.RaftPorts;
 import skep.core.store.ClusterState;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// A real manager in this JVM: sockets, disk and threads. Its state is a map, a command
 /// `key=value`.

@@ -17,10 +17,10 @@ import skep.cluster.sim.SimScheduler;
 import skep.core.store.Batch;
 import skep.core.store.StoreAction;
 import skep.core.store.StoreCodec;
-import skep.model.Epoch;
+import skep.health.GroupView.RaftRole;
 import skep.model.Feature;
 import skep.model.Task;
-import skep.view.GroupView.RaftRole;
+import skep.protocol.model.Epoch;
 
 /// A manager that has an entry in its log which its version of skep cannot read.
 class UnreadableEntryTest {

@@ -24,8 +24,8 @@ import skep.core.rehearse.StateCopy.CopyHeader;
 import skep.core.requests.ControlRequest;
 import skep.model.ModelJson;
 import skep.model.Node.Availability;
-import skep.model.RehearsalReport.FailureVerdict;
 import skep.model.ServiceSpec;
+import skep.protocol.model.RehearsalReport.FailureVerdict;
 
 /// Each seed makes a swarm, rehearses a failure or a drain, and then lets it happen in the
 /// simulation. The facts are the containers and disks of the simulated Engines. `-Dskep.seed=N`

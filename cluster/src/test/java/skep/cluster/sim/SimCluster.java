@@ -34,7 +34,6 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.ClusterBuilder;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -46,6 +45,7 @@ import skep.model.Node.NodeStatus;
 import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.RootKey;
+import skep.protocol.model.Epoch;
 
 /// A whole swarm in one thread: the real leader loops, dispatchers, reconcilers and agents on
 /// simulated loops, over a simulated network, manager group and engines.

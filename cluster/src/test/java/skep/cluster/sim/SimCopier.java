@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import skep.cluster.agent.CopyWorker;
 import skep.core.SampleRecords;
 import skep.core.volumes.RoundRules;
-import skep.model.CopyJob;
-import skep.model.CopyJob.CopyAction;
-import skep.model.CopyJob.CopyOutcome;
-import skep.model.CopyJob.ReplacedData;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeRound;
+import skep.protocol.model.CopyJob;
+import skep.protocol.model.CopyJob.CopyAction;
+import skep.protocol.model.CopyJob.CopyOutcome;
+import skep.protocol.model.CopyJob.ReplacedData;
 
 /// The copier of one daemon. Each job has two steps, between which its host may die. Unlike the
 /// real one it does not refuse while containers run, so that the leader's and the agent's own

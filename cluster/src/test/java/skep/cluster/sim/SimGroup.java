@@ -15,9 +15,9 @@ import skep.core.SampleGroup;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreFsm;
-import skep.model.Epoch;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
+import skep.protocol.model.Epoch;
 
 /// What a manager group promises, without the raft: one committed log, a leader whenever a majority
 /// is connected, followers that lag, leaders that do not know yet that they were replaced, writes

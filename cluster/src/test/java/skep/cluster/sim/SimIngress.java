@@ -22,8 +22,8 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.tls.HostCertificates;
-import skep.model.ClientAddress;
 import skep.model.RouteSpec.Match;
+import skep.spec.ClientAddress;
 
 /// One simulated node's ingress: takes up a table after a while. It is gone with its daemon.
 final class SimIngress implements Ingress {

@@ -17,12 +17,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import skep.base.DiskBudget;
 import skep.base.Inodes;
-import skep.client.PastMinute.PastNode;
-import skep.client.PastMinute.PastService;
-import skep.client.PastProblem;
 import skep.cluster.stats.SwarmRecord.RecordedHealth;
 import skep.cluster.stats.SwarmRecord.RecordedObjects;
 import skep.cluster.stats.SwarmRecord.RecordedProblem;
+import skep.health.problems.PastMinute.PastNode;
+import skep.health.problems.PastMinute.PastService;
+import skep.health.problems.PastProblem;
 
 /// Frames of a swarm whose nodes are `a`, `b` and so on, with ids equal to their names.
 public final class SampleFrames {

@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.Incident;
-import skep.client.PastProblem;
-import skep.client.StatsHistory;
-import skep.client.StatsPoint;
-import skep.client.StatsSeries;
 import skep.cluster.stats.SwarmRecord.RecordedProblem;
-import skep.model.SeriesKind;
+import skep.health.problems.Incident;
+import skep.health.problems.PastProblem;
+import skep.protocol.StatsHistory;
+import skep.protocol.StatsPoint;
+import skep.protocol.StatsSeries;
+import skep.protocol.model.SeriesKind;
 
 class StatsQueriesTest {
   /// Two minutes before a full hour.

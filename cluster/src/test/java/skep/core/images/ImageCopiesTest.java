@@ -9,15 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import skep.client.PushedImages;
-import skep.client.TransferRequest;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.transfer.TransferRules;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Feature;
-import skep.model.ImageSync.ImageOrders;
-import skep.model.ImageSync.ImageReport;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
@@ -26,6 +22,10 @@ import skep.model.PushedImage.ImageVariant;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
+import skep.protocol.PushedImages;
+import skep.protocol.TransferRequest;
+import skep.protocol.model.ImageSync.ImageOrders;
+import skep.protocol.model.ImageSync.ImageReport;
 
 class ImageCopiesTest {
   private static final List<String> NODES = List.of("a", "b", "c", "d", "e");

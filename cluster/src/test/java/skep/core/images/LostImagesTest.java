@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import skep.client.PushedImages.ImageUse;
 import skep.cluster.api.SampleSwarm;
+import skep.health.Problem;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmReports;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
-import skep.view.Problem;
-import skep.watch.ProblemList;
-import skep.watch.SwarmData;
-import skep.watch.SwarmReports;
+import skep.protocol.PushedImages.ImageUse;
 
 class LostImagesTest {
   /// Node a is Ready, and b has the given state.

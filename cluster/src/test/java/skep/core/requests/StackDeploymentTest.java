@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.client.StackDocument;
-import skep.client.StackDocument.StackChanges;
 import skep.cluster.StackFile;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.MemoryStore;
@@ -35,6 +33,8 @@ import skep.model.Network.NetworkSpec;
 import skep.model.Service;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileVersion;
+import skep.protocol.StackDocument;
+import skep.protocol.StackDocument.StackChanges;
 import skep.text.JsonText;
 import skep.text.Value;
 

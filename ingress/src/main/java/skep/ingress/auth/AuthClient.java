@@ -22,12 +22,12 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
-import skep.base.Failures;
+import skep.base.outgoing.TrustedRoots;
 import skep.ingress.http.AuthMessages.AuthField;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.model.RouteGuards.AuthAddress;
 import skep.model.RouteGuards.ForwardAuth;
-import skep.outgoing.TrustedRoots;
+import skep.text.Failures;
 
 /// Sends the requests of forward auth over pooled connections. Any thread may call it.
 public final class AuthClient implements AutoCloseable {

@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
 import skep.ingress.tls.TlsLibrary;
+import skep.text.Failures;
 
 /// BoringSSL in this process.
 public final class BoringTls implements TlsLibrary {

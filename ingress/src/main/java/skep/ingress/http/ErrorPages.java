@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.model.IpRange;
 import skep.model.Maintenance.MaintenanceSpec;
-import skep.model.RoutePage;
+import skep.spec.RoutePage;
 
 /// The responses of one route when no task gives one: in maintenance, and after a failure. Browsers
 /// get a page, other clients a line of text. Immutable.

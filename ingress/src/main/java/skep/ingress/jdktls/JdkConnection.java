@@ -7,9 +7,9 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
-import skep.base.Failures;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
+import skep.text.Failures;
 
 /// A connection of the JDK's `SSLEngine`, which wants whole records and room for whole records.
 /// Partial ones are kept here.

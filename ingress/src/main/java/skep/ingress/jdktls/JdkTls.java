@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import skep.base.Failures;
 import skep.ingress.tls.TlsConnection;
 import skep.ingress.tls.TlsException;
 import skep.ingress.tls.TlsLibrary;
+import skep.text.Failures;
 
 /// The JDK's TLS.
 public final class JdkTls implements TlsLibrary {

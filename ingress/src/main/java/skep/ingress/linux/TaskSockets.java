@@ -10,7 +10,7 @@ import skep.ingress.ProxyHeader.End;
 import skep.ingress.ServedPort;
 import skep.ingress.Target;
 import skep.ingress.linux.Syscalls.Errno;
-import skep.model.ClientAddress;
+import skep.spec.ClientAddress;
 
 /// Opens sockets to tasks with the source address that each task must see. A client's address needs
 /// IP_TRANSPARENT, and the rules of `ingress.nft` that route the task's responses to the proxy.

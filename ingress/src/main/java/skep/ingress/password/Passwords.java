@@ -17,7 +17,7 @@ import org.apache.commons.codec.digest.Md5Crypt;
 import org.apache.commons.codec.digest.Sha2Crypt;
 import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
-import skep.base.Hashes;
+import skep.text.Hashes;
 
 /// Checks passwords of web clients against lines of `htpasswd`: bcrypt, Apache's MD5, SHA-crypt and
 /// SHA-1. Hashes are slow on purpose, so one thread of its own computes them, and a password that

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
-import skep.base.Failures;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.AppliedTable;
 import skep.ingress.DataPath.DataPathSettings;
@@ -23,6 +22,7 @@ import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.PortConfig;
+import skep.text.Failures;
 
 /// The data path for all systems, with the JDK's sockets and two virtual threads for each
 /// connection.

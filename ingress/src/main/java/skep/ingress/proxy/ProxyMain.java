@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import javax.crypto.Cipher;
-import skep.base.Failures;
 import skep.ingress.boring.BoringTls;
 import skep.ingress.control.ProxyFiles;
 import skep.ingress.control.ProxyRequest;
@@ -31,6 +30,7 @@ import skep.ingress.log.DaemonLog;
 import skep.ingress.tls.HostCertificates;
 import skep.ingress.tls.TlsLibrary;
 import skep.model.ModelJson;
+import skep.text.Failures;
 
 /// The proxy process, `skep __proxy DIRECTORY INSTANCE`, which the daemon starts. It opens its
 /// files, drops its privileges, and only then accepts clients.

@@ -4,7 +4,7 @@ import io.avaje.jsonb.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import skep.model.ErrorThreshold;
+import skep.spec.ErrorThreshold;
 
 /// A time in which a route keeps failing more than stray requests. Each node tracks its own and
 /// tells a new leader, so that an election does not restart it.

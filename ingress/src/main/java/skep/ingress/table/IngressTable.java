@@ -12,13 +12,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import skep.model.ClientAddress;
 import skep.model.Fields;
 import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.PortConfig;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.TrustedProxies;
+import skep.spec.ClientAddress;
 
 /// All published ports and HTTP routes of the swarm with the tasks behind them. Every node serves
 /// the same table.
@@ -104,7 +104,7 @@ public record IngressTable(
   /// @param holdMillis see {@link PortRoute#holdMillis}
   /// @param canary its tasks are not among `backends`
   /// @param maintenance empty: all clients reach the tasks
-  /// @param pages ids in {@link IngressTable#pages}, by {@link skep.model.RoutePage#key}
+  /// @param pages ids in {@link IngressTable#pages}, by {@link skep.spec.RoutePage#key}
   /// @param compared present while an update without a canary has old and new `backends`
   /// @param versions the tasks that may be asked for a missing file, including those that have yet
   ///   to enter `backends` or have left it; empty unless at least two versions have such tasks

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import skep.base.Hashes;
 import skep.ingress.ca.WebKey;
 import skep.ingress.http.ClientHello;
 import skep.ingress.pem.CaException;
@@ -19,6 +18,7 @@ import skep.model.Certificate;
 import skep.model.Certificate.Challenge;
 import skep.model.CertificateChoice;
 import skep.model.RouteSpec;
+import skep.text.Hashes;
 
 /// The certificates by which this node serves HTTPS, and its responses for CAs. A change takes
 /// effect with the next connection. Thread-safe.

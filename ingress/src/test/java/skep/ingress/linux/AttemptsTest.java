@@ -24,7 +24,7 @@ import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.tls.SampleCertificates;
-import skep.model.ClientAddress;
+import skep.spec.ClientAddress;
 
 /// The loop's thread is never started: the test is the thread.
 @EnabledOnOs(OS.LINUX)

@@ -4,14 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import skep.base.Failures;
 import skep.common.Exit;
 import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.core.volumes.BackupLabels;
-import skep.model.BackupInfo;
-import skep.model.VolumeInfo;
 import skep.project.volume.BackupClient;
+import skep.protocol.model.BackupInfo;
+import skep.protocol.model.VolumeInfo;
 import skep.shell.backup.SetupAnswers.RepositoryCredential;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
@@ -20,6 +19,7 @@ import skep.shell.volume.BackupFlags;
 import skep.shell.volume.BackupRound;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
+import skep.text.Failures;
 import skep.text.Value;
 
 /// `skep backup --setup`. It stores no plan: the Compose file is to be the only place that has one.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import skep.base.AtomicFile;
+import skep.base.text.TextFile;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
@@ -20,7 +21,6 @@ import skep.compose.ComposeProject;
 import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.spec.ProjectBackup;
-import skep.text.TextFile;
 
 /// The Compose file that gets the lines of `skep backup --setup`: the first one that `up` reads.
 /// Each method reads it again, because the user may edit it during the first backup.

@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.DryRun;
 import skep.client.UnreachableException;
 import skep.common.BackupsApi;
 import skep.common.FilesApi;
@@ -16,6 +14,8 @@ import skep.common.SpecUpdate;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.project.volume.BackupClient;
+import skep.protocol.DryRun;
+import skep.text.Failures;
 import skep.text.Value;
 
 /// The secrets of one `skep backup --setup`. They are on trial until a backup has worked with them,

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import skep.base.Failures;
 import skep.base.ProgressWait;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
@@ -34,6 +33,7 @@ import skep.common.Wait;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
+import skep.text.Failures;
 import skep.text.JsonText;
 
 /// `skep bootstrap apply`: inspects, shows the plan, asks once, applies and verifies from outside.

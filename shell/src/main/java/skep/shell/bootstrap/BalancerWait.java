@@ -9,7 +9,7 @@ import skep.model.Node;
 ///
 /// @param reason for people
 record BalancerWait(Duration length, String reason) {
-  /// A turn has to fit into [skep.model.RebootTurn#LIMIT].
+  /// A turn has to fit into [skep.spec.RebootTurn#LIMIT].
   static final Duration LONGEST = Duration.ofMinutes(10);
 
   /// Three checks at 15 s, as at Hetzner, and their timeouts. Checkers that share an address seem

@@ -15,7 +15,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import skep.base.Failures;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts.DockerFacts;
 import skep.bootstrap.inventory.HostEntry;
@@ -36,6 +35,7 @@ import skep.shell.command.CommandContext;
 import skep.shell.context.ContextCommands;
 import skep.shell.volume.Evacuation;
 import skep.shell.waits.ClusterWaits;
+import skep.text.Failures;
 import skep.text.JsonText;
 
 /// `skep bootstrap ...`: from hosts with nothing but ssh to a swarm.

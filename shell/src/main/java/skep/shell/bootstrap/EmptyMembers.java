@@ -2,7 +2,6 @@ package skep.shell.bootstrap;
 
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import skep.client.VolumeChanges.HomeChoice;
 import skep.common.NodesApi;
 import skep.common.ServicesApi;
 import skep.common.VolumesApi;
@@ -10,6 +9,7 @@ import skep.model.ClusterInfo;
 import skep.model.ClusterInfo.MemberInfo;
 import skep.model.Node;
 import skep.project.volume.VolumeClient;
+import skep.protocol.VolumeChanges.HomeChoice;
 import skep.shell.command.CommandContext;
 
 /// Offers to start the members of clusters empty on a new host, when the node with their data has

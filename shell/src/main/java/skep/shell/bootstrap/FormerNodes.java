@@ -8,10 +8,10 @@ import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.plan.HostReport;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.NodeData;
 import skep.shell.bootstrap.RemovalRules.Claim;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.shell.command.CommandContext;
-import skep.view.NodeData;
 
 /// The dead nodes that a run removes before any host joins, because one more manager would raise
 /// the majority that the living ones have to make up. They are the former nodes of hosts that were

@@ -10,14 +10,14 @@ import skep.common.Api;
 import skep.common.ServicesApi;
 import skep.common.TasksApi;
 import skep.common.VolumesApi;
-import skep.model.VolumeInfo.CopyInfo;
+import skep.health.NodeData;
 import skep.project.volume.VolumeClient;
+import skep.protocol.model.VolumeInfo.CopyInfo;
 import skep.shell.command.CommandContext;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.shell.volume.Evacuation;
 import skep.shell.waits.ClusterWaits;
-import skep.view.NodeData;
 
 /// Names the data on a host that is about to leave the swarm.
 final class HostData {

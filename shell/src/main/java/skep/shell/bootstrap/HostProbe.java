@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts;
@@ -32,6 +31,7 @@ import skep.bootstrap.ssh.SshHost;
 import skep.bootstrap.ssh.SshTarget;
 import skep.model.HostList.SshAddress;
 import skep.shell.context.AskedSecrets;
+import skep.text.Failures;
 
 /// Logs in to the hosts of an inventory and inspects them. A host whose key is new is inspected as
 /// the login user, without any secret, until {@link #trustNew}.

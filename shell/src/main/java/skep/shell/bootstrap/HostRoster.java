@@ -22,7 +22,7 @@ import skep.model.HostList.StoredHost;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
-import skep.model.RebootTurn;
+import skep.spec.RebootTurn;
 
 /// What a swarm knows of its hosts, and the rules that combine it with an inventory. Pure.
 record HostRoster(HostList list, List<Node> nodes) {

@@ -12,10 +12,10 @@ import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.RunContext.WaitLimits;
-import skep.client.OtherSide;
-import skep.client.OtherSide.OtherCopy;
 import skep.common.UserError;
 import skep.core.requests.KeptHomes;
+import skep.protocol.OtherSide;
+import skep.protocol.OtherSide.OtherCopy;
 
 /// Tells the side that `--keep` names which copies of volumes the other sides have, before their
 /// nodes return. Its leader then protects the kept data; see [KeptHomes].

@@ -18,6 +18,7 @@ import skep.common.NodesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.health.Problem;
 import skep.model.SkepVersion;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
@@ -30,7 +31,6 @@ import skep.shell.rehearse.RehearseCommand;
 import skep.shell.waits.ClusterWaits;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.Problem;
 
 /// `skep bootstrap reboot`: gathers the facts for a [RebootPlan], shows the plan, asks, and gives a
 /// [RebootRunner] its hosts over SSH.

@@ -6,9 +6,9 @@ import java.util.Optional;
 import skep.core.rehearse.Rehearser;
 import skep.core.rehearse.StateCopy;
 import skep.model.Node;
-import skep.model.RehearsalReport.ShortService;
 import skep.model.Task;
 import skep.model.TaskSpec.RestartCondition;
+import skep.protocol.model.RehearsalReport.ShortService;
 import skep.shell.ingress.RouteNames.SingleNode;
 
 /// Says what the reboot of a node costs its services, by a rehearsal. Pure.

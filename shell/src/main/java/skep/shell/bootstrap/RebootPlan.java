@@ -10,13 +10,13 @@ import skep.bootstrap.host.RebootNeed;
 import skep.bootstrap.plan.Deletions;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.NodeHealth;
+import skep.health.Problem;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.model.Node.Reachability;
-import skep.model.RebootTurn;
-import skep.view.NodeHealth;
-import skep.view.Problem;
+import skep.spec.RebootTurn;
 
 /// Decides which hosts `bootstrap reboot` takes, in which order, and when it refuses. Pure.
 ///

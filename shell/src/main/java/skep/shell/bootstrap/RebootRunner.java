@@ -13,7 +13,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.plan.Deletions;
 import skep.client.ApiException;
@@ -32,13 +31,14 @@ import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
-import skep.model.RebootTurn;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.bootstrap.RebootPlan.Turn;
 import skep.shell.waits.ClusterWaits;
+import skep.spec.RebootTurn;
+import skep.text.Failures;
 import skep.text.JsonText;
 
 /// Carries out a [RebootPlan], one host at a time. The leader decides which tasks leave a host, and

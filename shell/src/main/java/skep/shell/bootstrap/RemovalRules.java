@@ -8,13 +8,13 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.plan.Deletions;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.ManagerChange;
+import skep.health.NodeData;
+import skep.health.Quorum;
 import skep.model.Node.NodeState;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyRole;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
-import skep.view.ManagerChange;
-import skep.view.NodeData;
-import skep.view.Quorum;
 
 /// Decides which node a host is, and whether the swarm can do without it. Pure.
 final class RemovalRules {

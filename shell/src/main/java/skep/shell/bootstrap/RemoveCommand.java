@@ -14,6 +14,7 @@ import skep.bootstrap.run.UndoRunner;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.health.Quorum;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
 import skep.shell.command.Arguments;
@@ -21,7 +22,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.volume.Evacuation;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.Quorum;
 
 /// `skep bootstrap rm`: drains a host, removes its node, uninstalls skep and forgets the host. The
 /// lists of hosts change last, so the same command completes an interrupted run.

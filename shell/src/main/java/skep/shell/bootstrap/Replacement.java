@@ -2,7 +2,6 @@ package skep.shell.bootstrap;
 
 import java.io.IOException;
 import java.util.List;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
@@ -12,8 +11,9 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.NodeData;
 import skep.shell.command.CommandContext;
-import skep.view.NodeData;
+import skep.text.Failures;
 
 /// Puts a new host in the place of another one. The order keeps the managers' quorum: an old host
 /// that lives stays until the new one has joined; a dead one is removed first, see [FormerNodes].

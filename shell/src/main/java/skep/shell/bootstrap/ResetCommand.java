@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
@@ -16,10 +15,11 @@ import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.run.UndoRunner;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.NodeData;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.context.Contexts;
-import skep.view.NodeData;
+import skep.text.Failures;
 
 /// `skep bootstrap reset`: takes back what bootstrap has done on hosts, and only that.
 final class ResetCommand {

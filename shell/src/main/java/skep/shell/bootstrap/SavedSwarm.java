@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.InventoryText;
@@ -23,6 +22,7 @@ import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.shell.command.CommandContext;
 import skep.shell.context.Contexts;
+import skep.text.Failures;
 
 /// What the operator's machine stores about a swarm: inventory, context, runs and their lock.
 final class SavedSwarm {

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import skep.client.StackDocument.StackChanges;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.ProjectContext;
 import skep.common.RetryingApi;
 import skep.common.UserInterface;
+import skep.protocol.StackDocument.StackChanges;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.LiveTable;
 

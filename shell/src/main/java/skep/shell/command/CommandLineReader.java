@@ -12,10 +12,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
-import skep.base.Failures;
+import skep.base.text.ClosestWord;
 import skep.common.UserError;
 import skep.shell.command.Command.Option;
-import skep.text.ClosestWord;
+import skep.text.Failures;
 
 /// Makes arguments of words, by a picocli model of the one command that was asked for.
 public final class CommandLineReader {

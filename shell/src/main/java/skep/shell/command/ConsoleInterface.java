@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.UserInterface;
 import skep.common.UserInterface.DataDecision;
+import skep.health.SafeText;
+import skep.protocol.VolumeBackups.BackupSnapshot;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.LiveTable;
-import skep.view.SafeText;
 
 /// Prints the reports of work on a project, and asks its questions at the keyboard.
 public record ConsoleInterface(Console console) implements UserInterface {

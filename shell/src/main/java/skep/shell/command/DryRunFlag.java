@@ -6,17 +6,17 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.DryRun;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
+import skep.health.DifferenceText;
 import skep.model.ModelJson;
+import skep.protocol.DryRun;
 import skep.shell.command.Command.Option;
 import skep.shell.format.TextTable;
-import skep.view.DifferenceText;
 
 /// `--dry-run` of the commands that change the swarm: the leader checks and plans the change as
 /// ever, says what it would do, and does nothing. A command that would make several changes is run

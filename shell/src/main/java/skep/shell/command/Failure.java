@@ -1,13 +1,13 @@
 package skep.shell.command;
 
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.terminal.Console;
-import skep.template.Template.TemplateException;
+import skep.spec.template.Template.TemplateException;
+import skep.text.Failures;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -2,10 +2,10 @@ package skep.shell.command;
 
 import java.util.List;
 import java.util.Optional;
+import skep.health.SafeText;
 import skep.shell.command.Command.Option;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.Terminals;
-import skep.view.SafeText;
 
 /// Limits `ps` and `logs` to the directory's project when a person reads them, and any command that
 /// takes services to the project of `-p`. A daemon may run these commands and cannot see the

@@ -5,9 +5,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.StackDocument.StackChange;
-import skep.client.StackDocument.StackChanges;
-import skep.client.StackState;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.Retries;
@@ -16,6 +13,9 @@ import skep.common.UserError;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.project.stack.StackBasis.OutdatedPlan;
+import skep.protocol.StackDocument.StackChange;
+import skep.protocol.StackDocument.StackChanges;
+import skep.protocol.StackState;
 import skep.text.Value;
 
 /// Fills in the [CommandResult] of `up` and `rollback`.

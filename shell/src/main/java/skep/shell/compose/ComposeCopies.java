@@ -11,13 +11,13 @@ import skep.project.data.CopiedPath;
 import skep.project.origin.OriginList;
 import skep.project.volume.VolumeClient;
 import skep.project.volume.VolumeFiles;
+import skep.protocol.tree.Utf8Paths;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Confirmation;
-import skep.tree.Utf8Paths;
 
 /// `skep compose fetch` and `replace`, which bring the data of a project's writable directories
 /// from their volumes and back. They need no running container.

@@ -13,7 +13,6 @@ import skep.common.Wait;
 import skep.compose.StackSpecs;
 import skep.core.deployments.Rollouts;
 import skep.model.Service;
-import skep.model.SharedNetwork;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.up.UpOptions.ServiceOverrides;
@@ -22,6 +21,7 @@ import skep.shell.command.Command.Positionals;
 import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.project.NameWarnings;
 import skep.shell.service.RunTable.RunStep;
+import skep.spec.SharedNetwork;
 
 /// `skep compose create`: a deployment whose tasks get their containers, and do not start.
 final class ComposeCreate {

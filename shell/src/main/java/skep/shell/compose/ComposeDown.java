@@ -13,9 +13,9 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.health.VolumeText;
 import skep.model.ClusterObject;
 import skep.model.Service;
-import skep.model.VolumeInfo;
 import skep.project.data.VolumeAliases;
 import skep.project.data.VolumeCensus;
 import skep.project.image.EarlierImages;
@@ -24,6 +24,7 @@ import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
 import skep.project.up.SiteMove;
 import skep.project.volume.VolumeClient;
+import skep.protocol.model.VolumeInfo;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -34,7 +35,6 @@ import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
 import skep.shell.stack.StackRemoval;
 import skep.shell.volume.VolumeDeletion;
-import skep.view.VolumeText;
 
 /// `skep compose down`: `skep down`, and what Compose adds to it.
 ///

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import skep.client.StackDocument.StackChange;
 import skep.core.deployments.Rollouts;
 import skep.core.orchestrator.ContainerOrders;
 import skep.model.ComposeLabels;
 import skep.model.Service;
 import skep.model.ServiceSpec;
-import skep.model.VolumeInfo;
 import skep.project.stack.SpecJson;
 import skep.project.up.PlannedStack;
 import skep.project.up.UpOptions;
 import skep.project.up.UpPlan;
 import skep.project.up.UpStep;
 import skep.project.volume.VolumeClient;
+import skep.protocol.StackDocument.StackChange;
+import skep.protocol.model.VolumeInfo;
 
 /// What Compose's progress says of one object. Programs tell by these whether anything changed.
 ///

@@ -13,8 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.base.Failures;
-import skep.base.Hashes;
+import skep.base.text.YamlText;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
@@ -32,9 +31,10 @@ import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
 import skep.shell.project.CommandProject;
 import skep.spec.ProjectBackup;
+import skep.text.Failures;
+import skep.text.Hashes;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.text.YamlText;
 
 /// `skep compose config`: the merged project, or lists from it. Works without a swarm.
 record ConfigPrinter(ComposeConfig config, Arguments arguments, boolean isPlugin) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.client.NetworkRequests.NetworkResource;
 import skep.core.orchestrator.ContainerLabels;
+import skep.health.NaturalOrder;
 import skep.model.ContainerSpec;
 import skep.model.PortConfig;
 import skep.model.RunState;
@@ -23,13 +23,13 @@ import skep.model.Task.ContainerStatus;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
+import skep.protocol.NetworkRequests.NetworkResource;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
 import skep.shell.service.TaskStart;
 import skep.text.ImageName;
 import skep.text.Value;
-import skep.view.NaturalOrder;
 
 /// One replica in the words that Compose has for a container. Pure.
 ///

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.base.Subprocess;
+import skep.base.text.ShellWords;
 import skep.common.EngineApi;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -33,8 +33,8 @@ import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
+import skep.text.Failures;
 import skep.text.JsonText;
-import skep.text.ShellWords;
 import skep.text.Value;
 
 /// The commands of Compose that only one Engine can answer. Most run the caller's `docker` program

@@ -12,16 +12,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import skep.client.TaskTransfers;
-import skep.client.TaskTransfers.UnsavedFiles;
-import skep.client.TransferRequest;
 import skep.common.Api;
 import skep.common.TasksApi;
+import skep.health.SafeText;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Task;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TaskTransfers.UnsavedFiles;
+import skep.protocol.TransferRequest;
 import skep.shell.service.TaskStart;
-import skep.view.SafeText;
 
 /// Compose keeps a container through `stop` and `restart`, and skep replaces it. So these commands
 /// first name the files that are lost. They ask nothing, which would stop scripts.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
+import skep.base.text.ShellWords;
 import skep.cluster.node.DaemonMain;
 import skep.cluster.node.state.DockerGroup;
 import skep.cluster.node.state.NodeSettings;
@@ -26,7 +27,6 @@ import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.text.JsonText;
-import skep.text.ShellWords;
 
 /// `skep compose install` and `uninstall`: the script that makes `docker compose` run skep.
 final class PluginInstall {

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.relay.ConnectionBridge;
 import skep.common.Exit;
@@ -26,6 +25,7 @@ import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
+import skep.text.Failures;
 import skep.text.JsonText;
 
 /// `skep context ...`: swarms by name. Also the other end of an API call by sudo.

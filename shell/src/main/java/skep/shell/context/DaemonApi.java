@@ -21,13 +21,13 @@ import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiClient.LineStream;
 import skep.client.ApiPath;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
 import skep.common.StaleReads;
 import skep.common.VersionCheck;
-import skep.view.Freshness;
+import skep.health.problems.Freshness;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 
 /// The API of a daemon. Each change carries an id of its own.
 public final class DaemonApi implements Api {

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
-import skep.base.Failures;
+import skep.base.text.ClosestWord;
 import skep.common.Exit;
 import skep.common.UserDirectories;
 import skep.common.UserError;
-import skep.text.ClosestWord;
+import skep.text.Failures;
 
 /// Which daemon a command line is for: `--context NAME` before the command, else `SKEP_HOST`, else
 /// `SKEP_CONTEXT`, else the context in use, else this machine's.

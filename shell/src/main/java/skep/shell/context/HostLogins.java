@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.ssh.Secrets;
 import skep.client.DaemonDialer;
 import skep.shell.context.Contexts.Way;
 import skep.shell.context.DaemonChannel.Probed;
+import skep.text.Failures;
 
 /// Opens channels to the daemons of a context's hosts. Thread-safe.
 final class HostLogins {

@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
-import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.ssh.Secrets;
 import skep.shell.context.KeeperDialog.Topic;
+import skep.text.Failures;
 
 /// `skep __keeper`: the background process of a [LoginKeeper].
 public final class KeeperProcess {

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import skep.base.Closeables;
-import skep.base.Hashes;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.relay.Multiplexer;
@@ -23,6 +22,7 @@ import skep.bootstrap.ssh.Secrets;
 import skep.client.DaemonDialer;
 import skep.common.UserDirectories;
 import skep.shell.context.DaemonChannel.Probed;
+import skep.text.Hashes;
 
 /// A command's side of the [LoginKeeper] for one manager.
 ///

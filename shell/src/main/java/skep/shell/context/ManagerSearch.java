@@ -19,13 +19,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.base.LoginProgress;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.ssh.Secrets;
 import skep.shell.context.Contexts.Way;
 import skep.shell.context.DaemonChannel.Fitness;
 import skep.shell.context.DaemonChannel.Probed;
+import skep.text.Failures;
 
 /// One search for a manager. Hosts are tried in order, and only probes are sent to them.
 ///

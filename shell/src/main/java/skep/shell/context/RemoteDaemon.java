@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.base.LoginProgress;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -26,6 +25,7 @@ import skep.shell.context.DaemonChannel.Fitness;
 import skep.shell.context.DaemonChannel.Probed;
 import skep.shell.context.ManagerSearch.ReachedHost;
 import skep.shell.terminal.Console;
+import skep.text.Failures;
 
 /// The daemon of one of an endpoint's managers. Connects when it is first asked something, and
 /// again when that link has broken. It looks for another manager once its own has lost its role or

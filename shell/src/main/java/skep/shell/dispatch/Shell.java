@@ -24,7 +24,7 @@ import skep.shell.help.HelpText;
 import skep.shell.help.ProgramHelp;
 import skep.shell.terminal.Console;
 import skep.shell.waits.SystemPacer;
-import skep.template.Template.TemplateException;
+import skep.spec.template.Template.TemplateException;
 
 /// Runs command lines: finds the command, parses its words, runs it, shows what went wrong.
 public final class Shell {

@@ -5,9 +5,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import skep.health.DisplayWidth;
+import skep.health.SafeText;
 import skep.shell.format.TextTable.Spacing;
-import skep.view.DisplayWidth;
-import skep.view.SafeText;
 
 /// Makes a table fit a terminal: with less space between the columns, then by cutting what can be
 /// looked up elsewhere. An image loses its registry and keeps its tag; the rest of an id is not

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import skep.base.text.YamlText;
 import skep.shell.format.TextTable.Spacing;
-import skep.template.Template;
+import skep.spec.template.Template;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.text.YamlText;
 
 /// A list of objects and the formats that it can be shown in. One call adds a column to the table,
 /// to JSON and YAML, and to templates. `-q` prints the first column.
@@ -117,7 +117,7 @@ public final class Listing<T> {
   ///
   /// @param width of the terminal, in columns; 0: not known, or none
   /// @param isColoured whether a table shows in red what is wrong
-  /// @throws skep.template.Template.TemplateException when the template does not fit
+  /// @throws skep.spec.template.Template.TemplateException when the template does not fit
   public String render(String format, int width, boolean isColoured) {
     switch (format) {
       case "", "table" -> {

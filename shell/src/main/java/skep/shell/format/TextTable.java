@@ -2,8 +2,8 @@ package skep.shell.format;
 
 import java.util.ArrayList;
 import java.util.List;
-import skep.view.DisplayWidth;
-import skep.view.SafeText;
+import skep.health.DisplayWidth;
+import skep.health.SafeText;
 
 /// Columns as Docker's CLI lays them out: at least 10 wide, 3 spaces between, the last one
 /// unpadded. A cell is one line whatever its text is, so that no text can forge a row.

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.base.text.ClosestWord;
 import skep.model.User.UserRole;
 import skep.shell.command.CommandRoles;
 import skep.shell.command.CommandTable;
-import skep.text.ClosestWord;
 
 /// Finds what an unknown command was meant to be. A word of another tool comes first, then a
 /// spelling, then a verb of Swarm's nouns. Pure.

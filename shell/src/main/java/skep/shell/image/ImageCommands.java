@@ -16,13 +16,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import skep.client.ApiException;
-import skep.client.PushedImages;
-import skep.client.PushedImages.ImageUse;
-import skep.client.PushedImages.PrunedImages;
-import skep.client.TransferRequest;
 import skep.common.Exit;
 import skep.common.ImagesApi;
 import skep.common.UserError;
+import skep.health.NaturalOrder;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage.ImageVariant;
@@ -32,6 +29,10 @@ import skep.project.image.ImagePusher.LocalVariant;
 import skep.project.image.StackImages;
 import skep.project.image.SwarmImages;
 import skep.project.image.ZstdLayers;
+import skep.protocol.PushedImages;
+import skep.protocol.PushedImages.ImageUse;
+import skep.protocol.PushedImages.PrunedImages;
+import skep.protocol.TransferRequest;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -41,7 +42,6 @@ import skep.shell.names.ForEachName;
 import skep.shell.output.OutputFlags;
 import skep.text.ByteSize;
 import skep.text.ImageName;
-import skep.view.NaturalOrder;
 
 /// `skep image ...`: images that the nodes get without a registry.
 public final class ImageCommands {

@@ -20,6 +20,7 @@ import skep.common.Exit;
 import skep.common.IngressApi;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
+import skep.health.NaturalOrder;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.shell.command.Arguments;
@@ -32,7 +33,6 @@ import skep.shell.names.ForEachName;
 import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.NaturalOrder;
 
 /// `skep certificate ...`: by which every node serves HTTPS.
 public final class CertificateCommands {

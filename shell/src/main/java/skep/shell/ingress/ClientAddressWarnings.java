@@ -9,7 +9,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.ApiRead;
 import skep.common.NodesApi;
-import skep.model.ClientAddress;
+import skep.health.SafeText;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
@@ -17,7 +17,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.shell.command.CommandContext;
 import skep.shell.ingress.FirewallWarnings.Warning;
-import skep.view.SafeText;
+import skep.spec.ClientAddress;
 
 /// Tells where tasks see another address than their client's.
 public final class ClientAddressWarnings {

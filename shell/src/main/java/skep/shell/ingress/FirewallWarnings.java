@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.BlockedPort;
 import skep.client.UnreachableException;
 import skep.common.IngressApi;
+import skep.health.SafeText;
+import skep.protocol.BlockedPort;
 import skep.shell.command.CommandContext;
-import skep.view.SafeText;
 
 /// Tells who has published a port or a route that firewalls of nodes block it, and how to open it.
 public final class FirewallWarnings {

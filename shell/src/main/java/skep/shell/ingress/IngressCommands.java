@@ -15,12 +15,12 @@ import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.IngressPort;
 import skep.common.Exit;
 import skep.common.IngressApi;
 import skep.common.UserError;
+import skep.health.SafeText;
 import skep.model.ModelJson;
 import skep.model.PortConfig;
 import skep.model.Service;
@@ -33,9 +33,9 @@ import skep.shell.format.Listing;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.output.OutputFlags;
+import skep.text.Failures;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.SafeText;
 
 /// `skep ingress ...`: the ports that every node answers.
 public final class IngressCommands {

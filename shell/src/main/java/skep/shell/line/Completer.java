@@ -9,6 +9,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import skep.health.SafeText;
 import skep.model.User.UserRole;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -18,7 +19,6 @@ import skep.shell.help.ProgramHelp;
 import skep.shell.line.Completer.Candidate;
 import skep.shell.line.StoredNameList.StoredKind;
 import skep.shell.names.NameSlots.NameForm;
-import skep.view.SafeText;
 
 /// Offers what can follow. Pure: the same table, names and text give the same candidates.
 public final class Completer {

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import skep.base.Failures;
+import skep.base.text.ShellWords;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.command.CommandTable;
@@ -23,7 +23,7 @@ import skep.shell.command.Failure;
 import skep.shell.line.Builtins.Builtin;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.Console.Keyboard;
-import skep.text.ShellWords;
+import skep.text.Failures;
 
 /// Runs lines and remembers what they change: aliases, settings, the last failure. One line at a
 /// time.

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
+import skep.base.text.ShellWords;
 import skep.common.UserError;
 import skep.shell.command.CommandTable;
-import skep.text.ShellWords;
 
 /// Changes to the words of a command before it runs: the program's own name in front is swallowed,
 /// aliases are replaced, settings become flags. Not thread-safe.

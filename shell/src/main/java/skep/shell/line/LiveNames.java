@@ -10,14 +10,14 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import skep.health.NetworkHealth;
+import skep.health.ServiceHealth;
+import skep.health.StackHealth;
+import skep.health.SwarmHealth;
+import skep.health.SwarmObjects;
 import skep.model.RouteLabels;
 import skep.model.StoredFile;
 import skep.spec.DataMounts;
-import skep.view.NetworkHealth;
-import skep.view.ServiceHealth;
-import skep.view.StackHealth;
-import skep.view.SwarmHealth;
-import skep.view.SwarmObjects;
 
 /// The names in a swarm, each with what a person wants to know before choosing it.
 public final class LiveNames {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import skep.client.UserRequests;
 import skep.model.User;
+import skep.protocol.UserRequests;
 
 /// Names that exist now, each with what a person should know of it, by kind.
 ///

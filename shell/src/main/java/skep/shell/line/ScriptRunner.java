@@ -9,9 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.util.Optional;
+import skep.base.text.TextFile;
 import skep.common.Exit;
 import skep.shell.terminal.Console;
-import skep.text.TextFile;
 
 /// Runs lines as they come, and stops at the first that fails, unless told to continue. Reports on
 /// stderr where it stopped.

@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.RevisionInfo;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.ApiRead;
 import skep.common.StacksApi;
 import skep.model.ProjectVariables;
+import skep.protocol.RevisionInfo;
 
 /// A list of names that the swarm stores for one project. No watch reports these names, so Tab
 /// requests them.

@@ -6,9 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import skep.client.LogLine;
+import skep.health.SafeText;
+import skep.protocol.LogLine;
 import skep.shell.command.CommandContext;
-import skep.view.SafeText;
 
 /// Says on stderr what a search of saved logs cannot have found: where the record begins, what was
 /// dropped, and which nodes are missing. None of this changes the exit code.

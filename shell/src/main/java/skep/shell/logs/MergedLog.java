@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.LogLine;
 import skep.common.Api.LineFeed;
 import skep.common.Exit;
 import skep.common.LogsRequest;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.JsonLogLine;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.shell.flags.TimeFlag;
-import skep.view.JsonLogLine;
 
 /// Reader of a log that the leader merges from several nodes. It names nodes whose lines are
 /// missing; while the log is followed, it waits for a leader that is lost.

@@ -2,8 +2,8 @@ package skep.shell.logs;
 
 import java.util.List;
 import skep.client.ApiException;
-import skep.client.SavedLogs;
 import skep.common.ServicesApi;
+import skep.protocol.SavedLogs;
 import skep.shell.command.CommandContext;
 
 /// Asks the leader which logs the nodes have saved.

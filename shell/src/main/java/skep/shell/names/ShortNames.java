@@ -13,6 +13,7 @@ import skep.common.StacksApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
+import skep.health.NaturalOrder;
 import skep.project.data.VolumeCensus;
 import skep.project.origin.OriginGuard;
 import skep.project.stack.Stacks;
@@ -24,7 +25,6 @@ import skep.shell.command.ProjectUse;
 import skep.shell.dispatch.NameResolver;
 import skep.shell.dispatch.NameResolver.Resolved;
 import skep.shell.logs.SavedLogClient;
-import skep.view.NaturalOrder;
 
 /// Reads `web` as `shop_web` in the directory of project `shop`. An exact name comes first, then
 /// the project's, then a container's, then the prefixes of ids that the command itself accepts. A

@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import skep.client.ApiException;
-import skep.client.NetworkRequests.NetworkResource;
 import skep.common.Exit;
 import skep.common.NetworksApi;
 import skep.common.UserError;
+import skep.health.NaturalOrder;
 import skep.model.Fields;
 import skep.model.IpRange;
+import skep.protocol.NetworkRequests.NetworkResource;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -24,7 +25,6 @@ import skep.shell.names.ForEachName;
 import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.NaturalOrder;
 
 /// `skep network ...`.
 public final class NetworkCommands {

@@ -17,6 +17,9 @@ import skep.common.NodesApi;
 import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
+import skep.health.NaturalOrder;
+import skep.health.NodeData;
+import skep.health.NodeHealth;
 import skep.model.Cluster;
 import skep.model.GenericResource;
 import skep.model.ModelJson;
@@ -37,13 +40,10 @@ import skep.shell.format.TextTable.Lines;
 import skep.shell.names.ForEachName;
 import skep.shell.output.OutputFlags;
 import skep.shell.output.TaskRows;
+import skep.spec.Cpus;
 import skep.text.ByteSize;
-import skep.text.Cpus;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.NaturalOrder;
-import skep.view.NodeData;
-import skep.view.NodeHealth;
 
 /// `skep node ...`.
 public final class NodeCommands {

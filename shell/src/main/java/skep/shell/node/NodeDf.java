@@ -4,11 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.client.NodeDisks;
-import skep.client.NodeDisks.DiskSpace;
-import skep.client.NodeDisks.EngineUsage;
 import skep.common.Exit;
 import skep.common.NodesApi;
+import skep.health.NaturalOrder;
+import skep.protocol.NodeDisks;
+import skep.protocol.NodeDisks.DiskSpace;
+import skep.protocol.NodeDisks.EngineUsage;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -16,7 +17,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
 import skep.text.ByteSize;
-import skep.view.NaturalOrder;
 
 /// `skep node df`.
 final class NodeDf {

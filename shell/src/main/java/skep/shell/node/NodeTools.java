@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.NodeData;
+import skep.health.VolumeText;
 import skep.model.VolumeMove;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
@@ -30,10 +31,9 @@ import skep.shell.command.Failure;
 import skep.shell.names.ForEachName;
 import skep.shell.volume.Evacuation;
 import skep.shell.waits.ClusterWaits;
+import skep.text.Failures;
 import skep.text.GoDuration;
 import skep.text.Value;
-import skep.view.NodeData;
-import skep.view.VolumeText;
 
 /// The commands of `skep node` that Docker has no words for.
 public final class NodeTools {

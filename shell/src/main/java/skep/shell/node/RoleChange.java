@@ -12,13 +12,13 @@ import skep.common.Exit;
 import skep.common.NodesApi;
 import skep.common.SystemApi;
 import skep.common.Wait;
+import skep.health.ManagerAdvice;
+import skep.health.ManagerChange;
+import skep.health.ManagerCount;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.shell.command.CommandContext;
-import skep.view.ManagerAdvice;
-import skep.view.ManagerChange;
-import skep.view.ManagerCount;
 
 /// Messages on stderr about nodes that change their role, and the wait until they have: the next
 /// command is to find them as it expects. Unlike Docker's, a promotion that gets stuck says so.

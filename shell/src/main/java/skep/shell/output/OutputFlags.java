@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import skep.base.text.YamlText;
 import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -18,10 +19,9 @@ import skep.shell.command.CommandContext;
 import skep.shell.command.Failure;
 import skep.shell.format.Listing;
 import skep.shell.terminal.Console;
-import skep.template.Template;
+import skep.spec.template.Template;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.text.YamlText;
 
 /// Flags, filters and formats of all commands that show something.
 public final class OutputFlags {

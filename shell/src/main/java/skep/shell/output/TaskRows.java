@@ -21,6 +21,9 @@ import skep.common.NodesApi;
 import skep.common.ServicesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
+import skep.health.NaturalOrder;
+import skep.health.OomText;
+import skep.health.SafeText;
 import skep.model.PortConfig;
 import skep.model.RolloutState.Held;
 import skep.model.Service;
@@ -37,9 +40,6 @@ import skep.shell.names.ForEachName;
 import skep.shell.names.NamedContainer;
 import skep.text.ImageName;
 import skep.text.Value;
-import skep.view.NaturalOrder;
-import skep.view.OomText;
-import skep.view.SafeText;
 
 /// The rows of `service ps` and `node ps`. Unlike Docker's, ERROR is never cut.
 public final class TaskRows {

@@ -5,15 +5,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import skep.base.text.ShellWords;
 import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.IngressApi;
 import skep.common.UserError;
+import skep.health.SafeText;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.service.ConvergenceWait;
-import skep.text.ShellWords;
-import skep.view.SafeText;
 
 /// Waits while certificates of a project's routes are being ordered, and says for what. Used once.
 final class CertificateWait {

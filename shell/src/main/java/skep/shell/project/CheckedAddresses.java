@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import skep.base.Failures;
+import skep.base.text.ShellWords;
 import skep.client.RouteInfo;
 import skep.cluster.probe.HttpProbe;
 import skep.common.TasksApi;
@@ -35,7 +35,7 @@ import skep.model.Service;
 import skep.shell.command.CommandContext;
 import skep.shell.project.AnswerWait.ProbeTarget;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
-import skep.text.ShellWords;
+import skep.text.Failures;
 
 /// The addresses of a project, with a URL only for what has answered a request. Every route must
 /// answer, or without routes the port that would be the project's URL. Other ports are asked once.

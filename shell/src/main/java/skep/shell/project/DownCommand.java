@@ -11,7 +11,6 @@ import skep.common.UserError;
 import skep.common.VolumesApi;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.core.volumes.InPlaceVolumes;
-import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.project.data.MountRecorder;
 import skep.project.data.VolumeCensus;
@@ -31,6 +30,7 @@ import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.StackRemoval;
+import skep.spec.ProjectMount;
 
 /// `skep down`: removes the stack of a Compose project, and keeps its data.
 public final class DownCommand {

@@ -3,13 +3,14 @@ package skep.shell.project;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import skep.client.MaintenanceInfo;
-import skep.client.UnconfirmedNodes;
+import skep.base.text.ShellWords;
 import skep.common.Exit;
 import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Maintenance.MaintenanceSpec;
+import skep.protocol.MaintenanceInfo;
+import skep.protocol.UnconfirmedNodes;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -20,7 +21,6 @@ import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
 import skep.shell.service.ConvergenceWait;
 import skep.text.GoDuration;
-import skep.text.ShellWords;
 
 /// `skep maintenance ...`: a 503 page in place of a project's or a host name's routes.
 public final class MaintenanceCommands {

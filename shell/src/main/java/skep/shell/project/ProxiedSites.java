@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.core.urls.ProbeReply;
-import skep.model.DiscoveryRole;
 import skep.model.Service;
+import skep.spec.DiscoveryRole;
 
 /// The host names that a project's own proxy serves. nginx-proxy answers any other name, and so a
 /// node's address, with 503.

@@ -8,14 +8,14 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import skep.client.ApiException;
-import skep.client.TaskTransfers;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.cluster.probe.HttpProbe;
 import skep.common.TasksApi;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.command.CommandContext;
 
 /// Has a node connect to a published port of a service's task, as its proxy would. So neither this

@@ -8,6 +8,11 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.ProjectStatus;
+import skep.health.ProjectStatus.StatusEntry;
+import skep.health.ProjectStatus.StatusState;
+import skep.health.ProjectStatus.StatusTopic;
+import skep.health.SafeText;
 import skep.project.stack.Stacks;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -19,11 +24,6 @@ import skep.shell.output.OutputFlags;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.TextStyle;
 import skep.text.Value;
-import skep.view.ProjectStatus;
-import skep.view.ProjectStatus.StatusEntry;
-import skep.view.ProjectStatus.StatusState;
-import skep.view.ProjectStatus.StatusTopic;
-import skep.view.SafeText;
 
 /// `skep status`: whether a project is all right, and the next command where it is not.
 public final class StatusCommand {

@@ -1,8 +1,8 @@
 package skep.shell.project;
 
-import static skep.view.ProjectStatus.StatusState.GAP;
-import static skep.view.ProjectStatus.StatusState.UNKNOWN;
-import static skep.view.ProjectStatus.StatusTopic.RELEASE;
+import static skep.health.ProjectStatus.StatusState.GAP;
+import static skep.health.ProjectStatus.StatusState.UNKNOWN;
+import static skep.health.ProjectStatus.StatusTopic.RELEASE;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.RevisionInfo;
 import skep.common.ApiRead;
 import skep.common.Exit;
 import skep.common.StacksApi;
@@ -20,20 +19,21 @@ import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.UsersApi;
 import skep.common.watch.SwarmViews;
+import skep.health.Problem;
+import skep.health.ProjectStatus;
+import skep.health.ProjectStatus.StatusEntry;
+import skep.health.ProjectStatus.StatusTopic;
+import skep.health.StackHealth;
+import skep.health.problems.ProjectCheck;
+import skep.health.problems.ProjectRecords;
+import skep.health.problems.SwarmView;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.project.env.DeployedProject;
+import skep.protocol.RevisionInfo;
 import skep.shell.command.CommandContext;
-import skep.view.Problem;
-import skep.view.ProjectStatus;
-import skep.view.ProjectStatus.StatusEntry;
-import skep.view.ProjectStatus.StatusTopic;
-import skep.view.StackHealth;
-import skep.watch.ProjectCheck;
-import skep.watch.ProjectRecords;
-import skep.watch.SwarmView;
 
 /// Reads the input of [ProjectCheck] once. One project takes one round trip; all projects take a
 /// second one for their revisions.

@@ -3,10 +3,10 @@ package skep.shell.project;
 import java.time.Duration;
 import java.util.Optional;
 import skep.client.ApiPath;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.common.Api;
 import skep.model.Task;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 

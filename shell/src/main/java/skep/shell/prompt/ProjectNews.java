@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import skep.client.ApiException;
-import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.client.UnreachableException;
 import skep.core.deployments.RolloutJudge;
+import skep.health.problems.SwarmView;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
-import skep.watch.SwarmView;
+import skep.protocol.RevisionInfo;
 
 /// Finds the news that cause no event: a route begins to fail or recovers, or a release gets its
 /// verdict. Each is reported once. Used by one thread, for one swarm.

@@ -5,14 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.view.QuorumState;
-import skep.view.QuorumText;
-import skep.view.Tone;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.QuorumState;
+import skep.health.QuorumText;
+import skep.health.Tone;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
 
 /// The prompt: which swarm, how its managers are, in a glyph, numbers and a word.
 ///

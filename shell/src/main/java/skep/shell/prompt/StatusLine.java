@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.base.OtherSwarm;
 import skep.client.SwarmStatus;
+import skep.health.DisplayWidth;
+import skep.health.Problem;
+import skep.health.QuorumState;
+import skep.health.QuorumText;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
 import skep.model.Node.NodeState;
-import skep.view.DisplayWidth;
-import skep.view.Problem;
-import skep.view.QuorumState;
-import skep.view.QuorumText;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// One row that says how the swarm is.
 public final class StatusLine {

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jline.terminal.Terminal;
+import skep.base.text.ShellWords;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.SafeText;
 import skep.shell.line.InputLine;
 import skep.shell.line.LineShell;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.Console.Keyboard;
 import skep.shell.terminal.Editor;
-import skep.text.ShellWords;
-import skep.view.SafeText;
 
 /// `watch COMMAND`: runs it again when the swarm changes, and now and then anyway, and draws over
 /// what it printed before. Ctrl-C ends it.

@@ -2,7 +2,7 @@ package skep.shell.rehearse;
 
 import java.util.Locale;
 import skep.model.ClusterInfo;
-import skep.model.RehearsalReport.FailureVerdict;
+import skep.protocol.model.RehearsalReport.FailureVerdict;
 
 /// The values of `--fail-on`.
 enum FailOn {

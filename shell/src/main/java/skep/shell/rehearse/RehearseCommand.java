@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import skep.base.text.ClosestWord;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.ManagersApi;
@@ -18,12 +19,13 @@ import skep.core.rehearse.RehearsalText;
 import skep.core.rehearse.Rehearser;
 import skep.core.rehearse.StateCopy;
 import skep.core.store.ClusterState;
+import skep.health.Problem;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.RehearsalReport;
-import skep.model.RehearsalReport.FailureVerdict;
 import skep.model.SkepVersion;
+import skep.protocol.model.RehearsalReport;
+import skep.protocol.model.RehearsalReport.FailureVerdict;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -31,9 +33,7 @@ import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.ingress.RouteNames;
 import skep.shell.output.OutputFlags;
-import skep.text.ClosestWord;
 import skep.text.JsonText;
-import skep.view.Problem;
 
 /// `skep rehearse`. It is not marked as a reading command, because a daemon would then run the
 /// passes.

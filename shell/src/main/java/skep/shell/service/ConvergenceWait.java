@@ -10,6 +10,9 @@ import skep.common.Wait;
 import skep.core.deployments.RolloutJudge;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.members.ServiceCluster;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.problems.ForeignContainers;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.project.rollout.AwaitedService;
@@ -21,9 +24,6 @@ import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.watch.ForeignContainers;
 
 /// Waits until one service is what its spec asks for. Unlike Docker's, this wait ends.
 public final class ConvergenceWait {

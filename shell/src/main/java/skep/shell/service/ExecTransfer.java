@@ -5,21 +5,21 @@ import java.io.InterruptedIOException;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
-import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ExecChannel;
-import skep.client.ExecChannel.Packet;
-import skep.client.ExecSpec;
-import skep.client.TaskTransfers;
-import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError.PassedOnExit;
 import skep.common.UsersApi;
 import skep.model.ModelJson;
+import skep.protocol.ExecChannel;
+import skep.protocol.ExecChannel.Packet;
+import skep.protocol.ExecSpec;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferStream;
 import skep.shell.command.CommandContext;
 import skep.shell.service.ServiceExec.ExecInput;
 import skep.shell.terminal.RawTerminal;
+import skep.text.Failures;
 
 /// A command's bytes over a transfer. Each method returns empty if the node does not take the
 /// transfer or has not held the output; nothing has been started or printed then.

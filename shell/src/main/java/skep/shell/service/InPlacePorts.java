@@ -5,13 +5,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.BlockedPort;
 import skep.common.Exit;
 import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ServiceSpec;
 import skep.model.StatusTexts;
+import skep.protocol.BlockedPort;
 import skep.shell.command.CommandContext;
 
 /// Waits until the host of services in place has closed or opened their published ports, because

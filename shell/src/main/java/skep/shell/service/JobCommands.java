@@ -8,6 +8,8 @@ import skep.common.Exit;
 import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
+import skep.health.NaturalOrder;
+import skep.health.ScheduleText;
 import skep.model.JobSchedule;
 import skep.model.ScheduleStatus;
 import skep.model.Service;
@@ -19,8 +21,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
 import skep.shell.service.RunTable.RunStep;
-import skep.view.NaturalOrder;
-import skep.view.ScheduleText;
 
 /// `skep job ...`: services that run to completion, once or on a schedule.
 public final class JobCommands {

@@ -13,18 +13,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.SocketBridge;
-import skep.client.TaskTransfers;
-import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.protocol.SocketBridge;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferStream;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
+import skep.text.Failures;
 
 /// `skep forward`: listens on this machine's loopback address and carries each connection to a port
 /// of a task. The task is looked up for each connection, so a replaced one is followed.

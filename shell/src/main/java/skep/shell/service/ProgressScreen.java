@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import skep.core.deployments.RolloutJudge;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
 import skep.model.Task.TaskState;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.RedrawnLines;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
 
 /// Shows how a wait goes: redrawn in place on a terminal, else one line for each change.
 public final class ProgressScreen {

@@ -2,18 +2,18 @@ package skep.shell.service;
 
 import java.util.List;
 import java.util.stream.Stream;
-import skep.client.SavedLogs;
 import skep.common.Exit;
 import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.core.access.RunOutput;
+import skep.health.SafeText;
+import skep.protocol.SavedLogs;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.text.ByteSize;
-import skep.view.SafeText;
 
 /// `skep service purge-logs`: deletes the saved logs of removed tasks on all nodes.
 final class PurgeLogs {

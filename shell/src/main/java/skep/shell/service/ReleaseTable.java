@@ -2,11 +2,11 @@ package skep.shell.service;
 
 import java.time.Instant;
 import java.util.List;
-import skep.client.RevisionInfo;
+import skep.health.DisplayWidth;
+import skep.health.problems.ReleaseText;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.protocol.RevisionInfo;
 import skep.shell.format.Listing;
-import skep.view.DisplayWidth;
-import skep.watch.ReleaseText;
 
 /// The table of `skep releases` for a person, with one line for each release.
 ///

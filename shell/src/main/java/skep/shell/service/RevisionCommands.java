@@ -8,20 +8,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import skep.client.RevisionInfo;
-import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.RevisionsApi;
 import skep.common.UserError;
-import skep.compose.SpecDifference;
 import skep.core.deployments.VisitorTerms;
+import skep.health.DifferenceText;
+import skep.health.problems.ReleaseText;
 import skep.model.Deployment;
-import skep.model.ReleaseState;
 import skep.model.Service;
 import skep.project.env.DeployedProject;
 import skep.project.stack.FailedRelease;
 import skep.project.stack.StackWrite;
 import skep.project.up.StepExecutor;
+import skep.protocol.RevisionInfo;
+import skep.protocol.StackDocument.StackChanges;
+import skep.protocol.model.ReleaseState;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -32,9 +33,8 @@ import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
 import skep.shell.waits.ClusterWaits;
+import skep.spec.SpecDifference;
 import skep.text.Value;
-import skep.view.DifferenceText;
-import skep.watch.ReleaseText;
 
 /// Lists the revisions of a service or a stack, and returns to one.
 ///

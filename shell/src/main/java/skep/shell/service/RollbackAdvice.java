@@ -6,9 +6,9 @@ import skep.client.ApiException;
 import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.common.watch.SwarmViews;
+import skep.health.Problem;
 import skep.model.Service;
 import skep.shell.command.CommandContext;
-import skep.view.Problem;
 
 /// Adds a rollback to the hint of a command that has failed, if `skep status` would advise one. The
 /// swarm's problems decide that.

@@ -1,6 +1,8 @@
 package skep.shell.service;
 
 import skep.core.deployments.RolloutJudge;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
@@ -9,8 +11,6 @@ import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.LiveTable.RowState;
 import skep.shell.terminal.LiveTable.TableRow;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
 
 /// Words the rollout of a service for the live table, and its failure as one sentence.
 public final class RolloutSteps {

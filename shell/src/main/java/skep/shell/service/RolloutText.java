@@ -9,6 +9,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import skep.core.deployments.RolloutJudge;
+import skep.health.RunningImages;
+import skep.health.SafeText;
+import skep.health.ScheduleText;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.TaskHealth;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
@@ -17,12 +23,6 @@ import skep.model.TaskCause.CauseKind;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.command.CommandContext;
-import skep.view.RunningImages;
-import skep.view.SafeText;
-import skep.view.ScheduleText;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.view.TaskHealth;
 
 /// What the waits for one service and for a stack both print. Used for one wait.
 public final class RolloutText {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.model.ContainerOption;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
+import skep.spec.ContainerOption;
 import skep.spec.ServiceParts;
 import skep.text.Value;
 

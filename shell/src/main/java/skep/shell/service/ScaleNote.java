@@ -7,14 +7,14 @@ import skep.client.UnreachableException;
 import skep.common.NodesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
+import skep.health.ServiceHealth;
 import skep.model.Service;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.VolumeType;
 import skep.project.env.DeployedProject;
 import skep.project.volume.VolumeClient;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.VolumeType;
 import skep.shell.command.CommandContext;
 import skep.spec.CommandChanges;
-import skep.view.ServiceHealth;
 
 /// Tells the user where a scaled service runs, and that the next `up` will undo the change. The
 /// note is based on the files that were deployed last, so it works in any directory.

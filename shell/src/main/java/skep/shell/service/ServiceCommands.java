@@ -9,13 +9,15 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.RandomName;
 import skep.common.Exit;
 import skep.common.NetworksApi;
 import skep.common.ServicesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
+import skep.health.NaturalOrder;
+import skep.health.ScheduleText;
+import skep.health.VolumeText;
 import skep.model.ComposeLabels;
 import skep.model.PortConfig;
 import skep.model.Service;
@@ -25,6 +27,7 @@ import skep.project.rollout.AwaitedService;
 import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
+import skep.protocol.RandomName;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -42,9 +45,6 @@ import skep.spec.PortSpec;
 import skep.spec.RouteFlag;
 import skep.text.ImageName;
 import skep.text.Value;
-import skep.view.NaturalOrder;
-import skep.view.ScheduleText;
-import skep.view.VolumeText;
 
 /// `skep service ...`.
 public final class ServiceCommands {

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
-import skep.compose.SpecDifference;
+import skep.health.DifferenceText;
+import skep.health.SafeText;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.project.rollout.AwaitedService;
@@ -26,10 +26,10 @@ import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.command.DryRunFlag;
 import skep.shell.terminal.TerminalProgram;
+import skep.spec.SpecDifference;
+import skep.text.Failures;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.DifferenceText;
-import skep.view.SafeText;
 
 /// `skep service edit`: the service's spec in the user's editor, then what would change, a
 /// question, and the update.

@@ -16,11 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.commons.io.input.CloseShieldInputStream;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ExecSpec;
-import skep.client.ExecSpec.ExecLine;
-import skep.client.LogLine;
 import skep.client.UnreachableException;
 import skep.common.Api.LineFeed;
 import skep.common.Exit;
@@ -29,6 +25,9 @@ import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
 import skep.model.ModelJson;
 import skep.model.Task;
+import skep.protocol.ExecSpec;
+import skep.protocol.ExecSpec.ExecLine;
+import skep.protocol.LogLine;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -36,6 +35,7 @@ import skep.shell.command.CommandContext;
 import skep.shell.command.Failure;
 import skep.shell.terminal.RawTerminal;
 import skep.shell.terminal.Terminals;
+import skep.text.Failures;
 
 /// `skep service exec`: runs a command in a task's container, wherever that is, and ends with the
 /// command's own exit code.

@@ -12,17 +12,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.LogLine;
-import skep.client.LogPattern;
-import skep.client.SavedLogs;
 import skep.common.Exit;
 import skep.common.LogsRequest;
 import skep.common.ServicesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
+import skep.health.SafeText;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.protocol.LogLine;
+import skep.protocol.LogPattern;
+import skep.protocol.SavedLogs;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -34,7 +35,6 @@ import skep.shell.logs.SavedLogClient;
 import skep.shell.output.OutputFlags;
 import skep.shell.output.TaskRows.TaskNames;
 import skep.shell.terminal.Terminals;
-import skep.view.SafeText;
 
 /// `skep service logs`: what all tasks of some services wrote, in the order of time.
 public final class ServiceLogs implements MergedLog.Lines {

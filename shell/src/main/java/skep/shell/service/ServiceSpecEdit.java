@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import skep.base.text.ShellWords;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
@@ -22,7 +23,6 @@ import skep.shell.flags.Environment;
 import skep.spec.ServiceParts;
 import skep.text.GoDuration;
 import skep.text.ImageName;
-import skep.text.ShellWords;
 import skep.text.Value;
 
 /// Turns flags into changes of a service spec. It edits the JSON document, so that an update keeps

@@ -5,10 +5,10 @@ import java.util.List;
 import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.ServicesApi;
+import skep.health.NaturalOrder;
 import skep.model.Service;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Failure;
-import skep.view.NaturalOrder;
 
 /// Lets commands that show services take the name of a stack.
 final class StackServices {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.IngressApi;
@@ -13,12 +12,13 @@ import skep.common.ServicesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.protocol.RevisionInfo;
 import skep.shell.command.CommandContext;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
 
 /// Recognizes that the swarm has already done what a plain rollback is meant to do.
 final class TakenBack {

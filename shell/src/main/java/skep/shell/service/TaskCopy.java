@@ -10,23 +10,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
-import skep.base.Failures;
 import skep.base.ProcessDirectory;
-import skep.client.TaskTransfers;
-import skep.client.TaskTransfers.PathStat;
-import skep.client.TransferStream;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.model.ModelJson;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TaskTransfers.PathStat;
+import skep.protocol.TransferStream;
+import skep.protocol.tree.TarPacker;
+import skep.protocol.tree.TarUnpacker;
+import skep.protocol.tree.Utf8Paths;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.service.CopyPath.Found;
-import skep.tree.TarPacker;
-import skep.tree.TarUnpacker;
-import skep.tree.Utf8Paths;
+import skep.text.Failures;
 
 /// `skep cp`: copies a file or directory between this machine and a task.
 public final class TaskCopy {

@@ -22,6 +22,7 @@ import skep.common.SpecUpdate;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.health.NaturalOrder;
 import skep.model.ModelJson;
 import skep.model.StoredFile;
 import skep.project.rollout.AwaitedService;
@@ -37,7 +38,6 @@ import skep.shell.output.OutputFlags;
 import skep.shell.service.ConvergenceWait;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.NaturalOrder;
 
 /// `skep secret ...` and `skep config ...`, which are alike.
 ///

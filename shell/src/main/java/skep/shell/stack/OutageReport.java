@@ -17,6 +17,8 @@ import skep.core.deployments.RolloutJudge;
 import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.routing.HoldTime;
 import skep.core.urls.UrlTargets;
+import skep.health.SafeText;
+import skep.health.TaskHealth;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.PriorState;
@@ -29,8 +31,6 @@ import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlBaseline;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.command.CommandContext;
-import skep.view.SafeText;
-import skep.view.TaskHealth;
 
 /// Warns once for each URL that is down during a release, and gives the cause and the rollback
 /// command. An instance serves one wait.

@@ -6,19 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.StackState;
+import skep.base.text.ClosestWord;
+import skep.base.text.YamlText;
 import skep.common.ApiRead;
 import skep.common.Exit;
 import skep.common.ServicesApi;
 import skep.common.StacksApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
+import skep.health.NaturalOrder;
 import skep.model.ClusterObject;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
 import skep.project.rollout.RolloutWatch;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
+import skep.protocol.StackState;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -35,10 +38,7 @@ import skep.shell.service.RevisionCommands;
 import skep.shell.service.ServiceCommands.ServiceRows;
 import skep.shell.terminal.LiveTable;
 import skep.shell.waits.ClusterWaits;
-import skep.text.ClosestWord;
 import skep.text.Value;
-import skep.text.YamlText;
-import skep.view.NaturalOrder;
 
 /// `skep stack ...`.
 public final class StackCommands {

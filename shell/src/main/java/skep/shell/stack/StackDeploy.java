@@ -3,11 +3,10 @@ package skep.shell.stack;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import skep.client.StackDocument.StackChange;
-import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
+import skep.health.DifferenceText;
 import skep.model.Service;
 import skep.project.files.BindWarnings;
 import skep.project.image.ImagePins.Resolve;
@@ -15,12 +14,13 @@ import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.StackUpdate;
+import skep.protocol.StackDocument.StackChange;
+import skep.protocol.StackDocument.StackChanges;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
 import skep.shell.ingress.FirewallWarnings;
-import skep.view.DifferenceText;
 
 /// Brings a stack in line with its compose files: `stack deploy` and `stack diff`. The leader
 /// compares the whole stack with what it has, and changes all services at once or none.

@@ -4,9 +4,9 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.List;
 import java.util.function.Function;
-import skep.client.MaintenanceInfo;
 import skep.common.IngressApi;
 import skep.model.Maintenance.MaintenanceScope;
+import skep.protocol.MaintenanceInfo;
 import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
 

@@ -13,9 +13,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.SafeText;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.TaskHealth;
 import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
@@ -26,6 +29,7 @@ import skep.model.Task.TaskState;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.project.volume.VolumeClient;
+import skep.protocol.StackDocument.StackChanges;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.command.ReleaseReport;
@@ -38,10 +42,6 @@ import skep.shell.service.TaskStart;
 import skep.shell.terminal.LiveTable;
 import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;
-import skep.view.SafeText;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.view.TaskHealth;
 
 /// Waits for several services of a stack at once, with one line for each: a row of the console's
 /// table, redrawn in place on a terminal, or else printed when it changes. Not thread-safe.

@@ -8,11 +8,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
 import skep.model.CanaryProgress;
 import skep.model.Task.TaskState;
 import skep.spec.StartTimeout;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
 
 /// When `up` without `--timeout` stops waiting: not while a task is within its [StartTimeout]. When
 /// that task runs, the usual time begins again, for the services that waited for it. It also begins

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.SafeText;
 import skep.model.Comparison;
 import skep.model.Deployment;
 import skep.model.Deployment.ServiceRollout;
@@ -17,7 +18,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.service.RolloutText;
 import skep.shell.terminal.LiveTable.RowState;
 import skep.shell.terminal.LiveTable.TableRow;
-import skep.view.SafeText;
 
 /// The part of a [StackWait] that concerns the visitors: the leader's comparisons and its check of
 /// the URLs. Used for one wait.

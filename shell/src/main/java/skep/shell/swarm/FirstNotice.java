@@ -6,8 +6,8 @@ import skep.common.Exit;
 import skep.common.ManagersApi;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.ProblemKind;
 import skep.shell.command.CommandContext;
-import skep.view.ProblemKind;
 
 /// Waits until a webhook that was just set has received its first notice.
 final class FirstNotice {

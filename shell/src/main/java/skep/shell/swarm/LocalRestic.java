@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import skep.base.ProcessResult;
 import skep.base.SshOutput;
 import skep.base.Subprocess;
-import skep.client.BackupSnapshotBuilder;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.SafeText;
 import skep.model.VolumeBackup;
+import skep.protocol.BackupSnapshotBuilder;
+import skep.protocol.VolumeBackups.BackupSnapshot;
 import skep.shell.command.CommandContext;
 import skep.shell.volume.SnapshotChoice;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.SafeText;
 
 /// Reads a backup of a swarm with this machine's restic, for a host that has no swarm and so no
 /// secrets. The password reaches restic in its environment.

@@ -4,10 +4,10 @@ import static skep.shell.command.Command.Option.flag;
 import static skep.shell.command.Command.Option.many;
 import static skep.shell.command.Command.Option.value;
 
-import skep.client.ReaddressRequest;
 import skep.common.Exit;
 import skep.common.ManagersApi;
 import skep.common.UserError;
+import skep.protocol.ReaddressRequest;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.CommandContext;

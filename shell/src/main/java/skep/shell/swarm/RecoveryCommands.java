@@ -8,15 +8,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import skep.client.ManagerReport.PeerReport;
-import skep.client.ManagerReport.Survey;
-import skep.client.SwarmRequests.LeaderTransferred;
-import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmStatus;
 import skep.common.Exit;
 import skep.common.ManagersApi;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.Problem;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.ManagerReport.Survey;
+import skep.protocol.SwarmRequests.LeaderTransferred;
+import skep.protocol.SwarmRequests.Recovered;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -24,7 +25,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.command.Confirmation;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
-import skep.view.Problem;
 
 /// `skep swarm recover` and `skep swarm transfer-leader`: what can be done about a group of
 /// managers.

@@ -2,20 +2,20 @@ package skep.shell.swarm;
 
 import java.time.Duration;
 import java.util.SortedMap;
-import skep.client.VolumeBackups.BackupRequest;
-import skep.client.VolumeBackups.BackupStarted;
 import skep.common.BackupsApi;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.BackupText;
+import skep.health.SafeText;
 import skep.model.BackupResult;
 import skep.model.VolumeBackup;
+import skep.protocol.VolumeBackups.BackupRequest;
+import skep.protocol.VolumeBackups.BackupStarted;
 import skep.shell.command.CommandContext;
 import skep.shell.volume.BackupFlags;
 import skep.spec.BackupOptions;
 import skep.text.ByteSize;
-import skep.view.BackupText;
-import skep.view.SafeText;
 
 /// `skep swarm backup` without a file. A manager makes the backup, like the dump of a volume.
 record RepositoryPlan(CommandContext context) {

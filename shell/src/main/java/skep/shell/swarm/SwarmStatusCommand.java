@@ -8,6 +8,10 @@ import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.ManagersApi;
+import skep.health.Problem;
+import skep.health.Quorum;
+import skep.health.QuorumState;
+import skep.health.QuorumText;
 import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -16,10 +20,6 @@ import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
-import skep.view.Problem;
-import skep.view.Quorum;
-import skep.view.QuorumState;
-import skep.view.QuorumText;
 
 /// `skep swarm status`: how the manager group is, from any node and without a quorum too.
 public final class SwarmStatusCommand {

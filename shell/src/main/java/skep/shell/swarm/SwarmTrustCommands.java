@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import skep.base.Hashes;
 import skep.common.Exit;
 import skep.common.ManagersApi;
 import skep.common.NodesApi;
@@ -22,7 +21,6 @@ import skep.common.UserError.FileTrouble;
 import skep.common.Wait;
 import skep.model.Cluster;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.MetricsAddress;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.TlsInfo;
@@ -36,7 +34,9 @@ import skep.shell.help.HelpText;
 import skep.shell.ingress.IngressCommands.IngressSettings;
 import skep.shell.ingress.ProxyFlags;
 import skep.shell.terminal.Console.Keyboard;
+import skep.spec.MetricsAddress;
 import skep.text.GoDuration;
+import skep.text.Hashes;
 import skep.text.Value;
 
 /// `skep swarm ...`: a swarm's settings, its root CA, and the lock of its managers.

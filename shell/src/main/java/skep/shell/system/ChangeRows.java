@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import skep.client.Incident;
+import skep.health.HistoryText;
+import skep.health.Problem.Subject;
+import skep.health.QuorumText;
+import skep.health.problems.Incident;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.HistoryEntryBuilder;
 import skep.model.PushedImage;
 import skep.model.Service;
-import skep.view.HistoryText;
-import skep.view.Problem.Subject;
-import skep.view.QuorumText;
 
 /// The rows of the table of `skep changes`: one for each deploy, and one for each time that a route
 /// has failed.

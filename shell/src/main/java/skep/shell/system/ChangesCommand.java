@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.ApiException;
-import skep.client.ChangeHistory;
-import skep.client.Incident;
 import skep.common.ApiRead;
 import skep.common.Exit;
 import skep.common.SystemApi;
+import skep.health.DisplayWidth;
+import skep.health.HistoryText;
+import skep.health.SafeText;
+import skep.health.problems.Incident;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
+import skep.protocol.ChangeHistory;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -26,9 +29,6 @@ import skep.shell.flags.TimeFlag;
 import skep.shell.format.Listing;
 import skep.shell.names.ShortNames;
 import skep.shell.output.OutputFlags;
-import skep.view.DisplayWidth;
-import skep.view.HistoryText;
-import skep.view.SafeText;
 
 /// `skep changes`: who changed what, and what failed, on one time line.
 public record ChangesCommand(CommandContext context, Arguments arguments) {

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.common.UserError;
 import skep.shell.command.CommandContext.DaemonStarter;
+import skep.text.Failures;
 
 /// This host's daemon as a service: where systemd runs, its unit starts the daemon, now and at
 /// boot. Anywhere else the daemon is a detached process.

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.base.ProgressWait;
 import skep.base.Subprocess;
@@ -23,6 +22,7 @@ import skep.common.Pacer;
 import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.shell.command.CommandContext.DaemonStarter;
+import skep.text.Failures;
 
 /// Starts `skep daemon` through the launcher, with the same Java and jar. It gets a session of its
 /// own, so that neither the terminal's interrupt nor its end reaches it.

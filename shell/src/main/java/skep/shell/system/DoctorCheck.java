@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.watch.ViewPart;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.problems.ViewPart;
 
 /// The checks of `skep doctor`. What one of them finds broken in the swarm must be in the list of
 /// problems too, because only that reaches the dashboard, the metrics and the webhook.

@@ -24,6 +24,7 @@ import skep.common.NodesApi;
 import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.SafeText;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
@@ -33,10 +34,9 @@ import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.CommandContext;
 import skep.shell.flags.TimeFlag;
-import skep.template.Template;
+import skep.spec.template.Template;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.SafeText;
 
 /// `skep events`: what changed in the swarm, one line each, as Docker writes its events.
 public final class EventsCommand {

@@ -1,7 +1,7 @@
 package skep.shell.system;
 
-import skep.view.Advice;
-import skep.view.Remedy;
+import skep.health.Advice;
+import skep.health.Remedy;
 
 /// Result of one check.
 ///

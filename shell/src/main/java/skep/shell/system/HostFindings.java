@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import skep.base.Inodes;
 import skep.bootstrap.plan.Deletions;
+import skep.health.NodeHealth;
 import skep.model.ResourceUse.ResourceKind;
-import skep.view.NodeHealth;
 
 /// Problems of the machine that a daemon runs on. Pure.
 public final class HostFindings {

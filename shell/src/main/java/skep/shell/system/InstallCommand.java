@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.run.RuntimeImage;
 import skep.common.Exit;
@@ -27,6 +26,7 @@ import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandTable;
 import skep.shell.docs.GeneratedDocs;
+import skep.text.Failures;
 
 /// `skep install`: puts this program where shells and man find it and its parts.
 final class InstallCommand {

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import skep.client.OutgoingCheck;
 import skep.client.SwarmStatus;
+import skep.protocol.OutgoingCheck;
 
 /// Findings about the managers' connections to the CA and the webhook.
 final class OutgoingFindings {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
-import skep.client.TcpProbe;
+import skep.protocol.TcpProbe;
 
 /// Connects from the operator's machine to the published ports of the hosts that it reaches by SSH.
 /// This is the only test that passes a provider's firewall as clients do.

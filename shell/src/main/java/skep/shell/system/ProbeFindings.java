@@ -14,14 +14,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.client.Probe;
-import skep.client.Probe.Result;
-import skep.client.ProbeReport;
-import skep.client.ProbeReport.ActiveFirewall;
+import skep.health.NodeHealth;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
-import skep.view.NodeHealth;
+import skep.protocol.Probe;
+import skep.protocol.Probe.Result;
+import skep.protocol.ProbeReport;
+import skep.protocol.ProbeReport.ActiveFirewall;
 
 /// What the probes of all nodes have found. Pure.
 final class ProbeFindings {

@@ -13,17 +13,20 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import skep.client.StatsHistory;
-import skep.client.StatsPoint;
-import skep.client.StatsSeries;
+import skep.base.text.ClosestWord;
 import skep.common.Exit;
 import skep.common.IngressApi;
 import skep.common.NodesApi;
 import skep.common.ServicesApi;
 import skep.common.SystemApi;
 import skep.common.UserError;
+import skep.health.Plot;
+import skep.health.PlotUnit;
 import skep.model.ModelJson;
-import skep.model.SeriesKind;
+import skep.protocol.StatsHistory;
+import skep.protocol.StatsPoint;
+import skep.protocol.StatsSeries;
+import skep.protocol.model.SeriesKind;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -34,10 +37,7 @@ import skep.shell.format.Listing;
 import skep.shell.names.ShortNames;
 import skep.shell.output.OutputFlags;
 import skep.shell.terminal.Terminals;
-import skep.text.ClosestWord;
 import skep.text.JsonText;
-import skep.view.Plot;
-import skep.view.PlotUnit;
 
 /// `skep stats`: recorded numbers as a table of totals and as plots.
 public record StatsCommand(CommandContext context, Arguments arguments) {

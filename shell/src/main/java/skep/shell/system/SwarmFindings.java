@@ -11,20 +11,20 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
-import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
 import skep.client.IngressPort.FirewallCover;
 import skep.client.SwarmStatus;
-import skep.client.UserRequests.LoginCheck;
+import skep.health.NodeHealth;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.Quorum;
+import skep.health.QuorumText;
+import skep.health.problems.ProblemList;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
-import skep.view.NodeHealth;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.view.Quorum;
-import skep.view.QuorumText;
-import skep.watch.ProblemList;
+import skep.protocol.EngineSocketTask;
+import skep.protocol.UserRequests.LoginCheck;
 
 /// Makes `doctor`'s rows from what a daemon reports about its swarm. The class is pure.
 public final class SwarmFindings {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.base.Subprocess;
 import skep.common.Exit;
@@ -20,6 +19,7 @@ import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Confirmation;
+import skep.text.Failures;
 
 /// `skep uninstall`: removes skep from the operator's machine. It contacts no daemon and no host.
 final class UninstallCommand {

@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
-import skep.view.DifferenceText;
-import skep.view.SafeText;
+import skep.health.DifferenceText;
+import skep.health.SafeText;
 
 /// Input and output of a command. What is *printed* to `out` and `err` cannot change the terminal
 /// (`SafeText`); what is *written* as bytes arrives as it is.

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import skep.common.Exit;
 import skep.common.Pacer;
-import skep.view.DisplayWidth;
-import skep.view.SafeText;
+import skep.health.DisplayWidth;
+import skep.health.SafeText;
 
 /// The table of a rollout at the bottom of a terminal, which is redrawn in place. Whatever else the
 /// command prints appears above the table, and stays. The cursor is never hidden and rests below

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 import org.apache.commons.io.output.ProxyOutputStream;
-import skep.base.Failures;
+import skep.text.Failures;
 
 /// An output of this process. A reader that goes away (`| head`) is not an error; a disk that is
 /// full is one, and what was to be written is lost.

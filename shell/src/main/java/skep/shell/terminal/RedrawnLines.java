@@ -1,8 +1,8 @@
 package skep.shell.terminal;
 
 import java.util.List;
-import skep.view.DisplayWidth;
-import skep.view.SafeText;
+import skep.health.DisplayWidth;
+import skep.health.SafeText;
 
 /// The last lines of a terminal, which are drawn over.
 public final class RedrawnLines {

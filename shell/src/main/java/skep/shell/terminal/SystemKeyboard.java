@@ -13,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.commons.io.function.Uncheck;
+import skep.health.SafeText;
 import skep.shell.terminal.Console.Keyboard;
-import skep.view.SafeText;
 
 /// The process's own terminal.
 public final class SystemKeyboard implements Keyboard {

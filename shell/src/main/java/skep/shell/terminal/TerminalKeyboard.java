@@ -8,8 +8,8 @@ import org.jline.reader.UserInterruptException;
 import org.jspecify.annotations.Nullable;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.SafeText;
 import skep.shell.terminal.Console.Keyboard;
-import skep.view.SafeText;
 
 /// Questions of commands, answered at the shell's terminal and kept in no history.
 ///

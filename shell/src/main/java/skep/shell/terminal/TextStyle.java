@@ -1,6 +1,6 @@
 package skep.shell.terminal;
 
-import skep.view.Tone;
+import skep.health.Tone;
 
 /// The colours of what commands print, as parameters of ECMA-48.
 public enum TextStyle {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.base.ProcessDirectory;
+import skep.base.text.TextFile;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.client.UserRequests.LoginCheck;
 import skep.common.Exit;
 import skep.common.ManagersApi;
 import skep.common.UserError;
@@ -25,6 +25,7 @@ import skep.core.access.PublicKeys;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserKey;
+import skep.protocol.UserRequests.LoginCheck;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -33,7 +34,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
 import skep.shell.names.ForEachName;
 import skep.shell.output.OutputFlags;
-import skep.text.TextFile;
 
 /// `skep user ...`: users, their keys and their grants.
 public record UserCommands(CommandContext context, Arguments arguments) {

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.client.VolumeBackups.BackupStarted;
 import skep.common.ApiWrite;
 import skep.common.Exit;
 import skep.common.StaleReads;
@@ -14,6 +13,7 @@ import skep.model.BackupResult;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.project.volume.BackupClient;
+import skep.protocol.VolumeBackups.BackupStarted;
 
 /// Starts a run on a volume's node, and shows its steps until it ends.
 ///

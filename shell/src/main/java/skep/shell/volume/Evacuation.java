@@ -3,17 +3,17 @@ package skep.shell.volume;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import skep.client.VolumeChanges.MoveOrder;
 import skep.common.MovesApi;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeType;
+import skep.health.NodeData;
 import skep.model.VolumeMove;
 import skep.project.volume.MoveWait;
 import skep.project.volume.VolumeClient;
+import skep.protocol.VolumeChanges.MoveOrder;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
+import skep.protocol.model.VolumeInfo.VolumeType;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
-import skep.view.NodeData;
 
 /// Moves all volumes off a node before it is drained. The node stays active meanwhile, so a command
 /// that fails or loses its terminal leaves every service running, and can be repeated.

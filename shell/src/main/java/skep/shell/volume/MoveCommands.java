@@ -7,25 +7,25 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import skep.client.VolumeChanges.InstallOrder;
-import skep.client.VolumeChanges.MoveOrder;
 import skep.common.Exit;
 import skep.common.MovesApi;
 import skep.common.UserError;
+import skep.health.DivergedText;
+import skep.health.StandbyText;
 import skep.model.ModelJson;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.project.volume.MoveWait;
 import skep.project.volume.VolumeClient;
+import skep.protocol.VolumeChanges.InstallOrder;
+import skep.protocol.VolumeChanges.MoveOrder;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Confirmation;
-import skep.view.DivergedText;
-import skep.view.StandbyText;
 
 /// `skep volume mv` and `skep volume promote`. Both only begin a move and watch it.
 final class MoveCommands {

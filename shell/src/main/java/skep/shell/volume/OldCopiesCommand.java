@@ -3,6 +3,11 @@ package skep.shell.volume;
 import java.util.List;
 import skep.common.Exit;
 import skep.common.ManagersApi;
+import skep.health.OldCopy;
+import skep.health.ProblemKind;
+import skep.health.Remedy;
+import skep.health.SafeText;
+import skep.health.problems.SwarmData;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -11,11 +16,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
 import skep.text.ByteSize;
-import skep.view.OldCopy;
-import skep.view.ProblemKind;
-import skep.view.Remedy;
-import skep.view.SafeText;
-import skep.watch.SwarmData;
 
 /// `skep volume old-copies`: lists every [OldCopy], with the commands that save, use and delete it.
 final class OldCopiesCommand {

@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.TransferRequest;
-import skep.client.VolumeBackups;
-import skep.client.VolumeBackups.BackupRequest;
 import skep.common.BackupsApi;
 import skep.common.Exit;
 import skep.common.StaleReads;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.health.SafeText;
 import skep.model.VolumeBackup.BackupRun;
 import skep.project.volume.BackupClient;
+import skep.protocol.TransferRequest;
+import skep.protocol.VolumeBackups;
+import skep.protocol.VolumeBackups.BackupRequest;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
-import skep.view.SafeText;
 
 /// `skep volume restic`. The leader stores the command as a backup run, so that it never overlaps
 /// with the volume's backups. The volume's node then runs restic, and sends only restic's output to

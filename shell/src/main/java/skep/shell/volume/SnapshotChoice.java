@@ -4,11 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.BackupRetention;
 import skep.project.volume.SnapshotDoubt;
+import skep.protocol.VolumeBackups.BackupSnapshot;
 import skep.shell.command.ConsoleInterface;
 import skep.shell.terminal.Console;
 

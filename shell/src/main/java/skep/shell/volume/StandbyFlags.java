@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.common.UserError;
+import skep.health.StandbyText;
 import skep.model.StandbyPolicy;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
-import skep.view.StandbyText;
 
 /// `--standby` and `--max-pause` of `skep volume update`.
 final class StandbyFlags {

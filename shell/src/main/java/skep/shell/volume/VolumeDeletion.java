@@ -14,20 +14,20 @@ import skep.common.UserError;
 import skep.common.VolumesApi;
 import skep.common.Wait;
 import skep.core.volumes.InPlaceVolumes;
+import skep.health.DivergedText;
+import skep.health.OldCopy;
+import skep.health.StandbyText;
+import skep.health.VolumeText;
 import skep.model.ClusterObject.Version;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeType;
 import skep.project.volume.VolumeClient;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
+import skep.protocol.model.VolumeInfo.VolumeType;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Confirmation;
 import skep.shell.names.ForEachName;
-import skep.view.DivergedText;
-import skep.view.OldCopy;
-import skep.view.StandbyText;
-import skep.view.VolumeText;
 
 /// `skep volume rm` and `skep volume prune`, the only code that deletes data. Both list the copies
 /// and ask first.

@@ -6,20 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.client.VolumeBackups.BackupRequest;
 import skep.common.BackupsApi;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.health.BackupText;
+import skep.health.SafeText;
 import skep.model.BackupPlan;
 import skep.model.BackupVerification;
 import skep.project.volume.BackupClient;
+import skep.protocol.VolumeBackups.BackupRequest;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.spec.BackupOptions;
-import skep.view.BackupText;
-import skep.view.SafeText;
 
 /// `skep volume verify`.
 final class VolumeVerify {

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Obeys;
 import skep.client.ReportedProblem;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.Greeting;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.http.GroupClient;
@@ -31,16 +30,17 @@ import skep.cluster.node.address.HostPort;
 import skep.cluster.node.manager.ManagerRuntime;
 import skep.common.UserError;
 import skep.core.dispatch.EpochRule.Sighting;
-import skep.model.Epoch;
+import skep.health.ProblemKind;
 import skep.model.KeptWrites;
 import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Volume.Marker;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.model.Epoch;
 import skep.shell.Run;
 import skep.shell.bootstrap.LocalHosts;
-import skep.view.ProblemKind;
 
 /// The two sides of a recovery meet. They are kept apart by running one at a time.
 @Tag("lab")

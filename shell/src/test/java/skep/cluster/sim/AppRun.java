@@ -20,9 +20,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.client.ApiException;
-import skep.client.TaskTransfers;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.sim.AppCell.Expected;
 import skep.cluster.sim.AppVisitors.Counts;
 import skep.cluster.sim.Application.Flaw;
@@ -31,6 +28,9 @@ import skep.cluster.sim.SimProject.Release;
 import skep.cluster.sim.UserCommand.Kind;
 import skep.cluster.transfer.Connections;
 import skep.core.urls.ProbeReply;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 
 /// Runs one [AppCell]: a first `up`, the `up` of the new version, the same `up` again, and
 /// `releases`. It judges only what a user and the visitors can see.

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import skep.client.NetworkProblem;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess.NodeCalls;
@@ -19,6 +18,7 @@ import skep.core.urls.ProbeRequest;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.HistoryEntry.Author;
+import skep.protocol.NetworkProblem;
 
 /// A manager of a simulation, which answers reads and dry runs without an event.
 abstract class InstantManager extends SimManager {

@@ -22,11 +22,11 @@ import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.sim.SimDaemons.Daemon;
 import skep.common.watch.SteppedWatch;
+import skep.health.Problem;
+import skep.health.problems.ProjectCheck;
+import skep.health.problems.SwarmView;
 import skep.model.Cluster;
 import skep.model.Volume;
-import skep.view.Problem;
-import skep.watch.ProjectCheck;
-import skep.watch.SwarmView;
 
 /// The live view of a dashboard that stays open during a whole simulation. Whenever the swarm has
 /// been quiet for a while, it must equal a new view, or say that it is old.

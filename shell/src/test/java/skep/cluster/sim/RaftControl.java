@@ -5,23 +5,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.DaemonInfo.Peer;
-import skep.client.DryRun;
-import skep.client.ManagerReport.Survey;
-import skep.client.ReaddressRequest;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
-import skep.client.SwarmRequests.Recovered;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.MemberState;
 import skep.cluster.api.NodeControl;
 import skep.cluster.api.RejoinTicket;
 import skep.cluster.api.VolumeGeneration;
 import skep.cluster.overlay.Overlay;
-import skep.model.Backup;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
+import skep.protocol.DryRun;
+import skep.protocol.ManagerReport.Survey;
+import skep.protocol.ReaddressRequest;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.SwarmRequests.Recovered;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.model.Backup;
 
 /// The API's port to the membership of a [RaftNode], which changes only by a recovery.
 record RaftControl(RaftNode node) implements NodeControl, NodeControl.RecoveryControl {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.manager.StoreException;
@@ -13,7 +12,8 @@ import skep.cluster.node.manager.EpochWatch;
 import skep.cluster.raft.GroupStore;
 import skep.core.store.ClusterState;
 import skep.model.Cluster.JoinTokens;
-import skep.model.Epoch;
+import skep.protocol.ManagerReport.HeardNodes;
+import skep.protocol.model.Epoch;
 
 /// The API's port to a manager of a [RaftSwarm].
 final class RaftManager extends InstantManager {

@@ -11,8 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import skep.client.ManagerReport.PeerReport;
-import skep.client.SwarmRequests.Recovered;
 import skep.cluster.agent.Agent;
 import skep.cluster.agent.AgentListener;
 import skep.cluster.api.ApiRequest;
@@ -40,9 +38,11 @@ import skep.core.requests.ControlException;
 import skep.core.requests.NewEpoch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
-import skep.model.Epoch;
+import skep.health.GroupView;
 import skep.model.Node.NodeRole;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.SwarmRequests.Recovered;
+import skep.protocol.model.Epoch;
 
 /// The daemon of one host of a [RaftSwarm]. It stands for the composition roots, which need
 /// threads, files and TLS: it wires, starts and stops the real parts, and leaves decisions to them.

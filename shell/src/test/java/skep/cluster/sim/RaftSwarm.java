@@ -13,7 +13,7 @@ import skep.cluster.api.ManagerAccess;
 import skep.cluster.manager.Store;
 import skep.cluster.manager.jobs.UrlChecker;
 import skep.core.store.ClusterState;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 /// A simulated swarm whose three managers run real Raft, each on a disk of its own. So a log can go
 /// back in time, and a recovery can leave two groups behind.

@@ -15,18 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.BackupSnapshotBuilder;
-import skep.client.MountSources;
-import skep.client.MountSources.DeclaredVolumes;
-import skep.client.MountSources.HostPath;
-import skep.client.MountSources.NodeSources;
 import skep.client.Outages;
-import skep.client.StatsHistory;
-import skep.client.TaskTransfers;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
-import skep.client.VolumeBackups;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.sim.SimCluster.Host;
 import skep.cluster.transfer.Connections;
@@ -35,6 +24,17 @@ import skep.core.requests.ControlRequest;
 import skep.model.BackupResultBuilder;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
+import skep.protocol.BackupSnapshotBuilder;
+import skep.protocol.MountSources;
+import skep.protocol.MountSources.DeclaredVolumes;
+import skep.protocol.MountSources.HostPath;
+import skep.protocol.MountSources.NodeSources;
+import skep.protocol.StatsHistory;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
+import skep.protocol.VolumeBackups;
+import skep.protocol.VolumeBackups.BackupSnapshot;
 
 /// Answers what a command asks of hosts and of the backup repository, which simulated daemons lack.
 /// It also keeps `doctor` from testing this machine and its network.

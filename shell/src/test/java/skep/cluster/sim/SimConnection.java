@@ -26,10 +26,6 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.Outages;
-import skep.client.StackRead;
-import skep.client.StatsHistory;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
@@ -40,6 +36,10 @@ import skep.common.Api;
 import skep.common.Pacer;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.protocol.StackRead;
+import skep.protocol.StatsHistory;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 
 /// One command's connection to a simulated swarm, and its clock. Requests take seeded times, and
 /// are repeated through an election under the same id, as by the daemon that receives them. Reads

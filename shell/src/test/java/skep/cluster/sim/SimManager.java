@@ -8,10 +8,10 @@ import skep.cluster.api.EventLog;
 import skep.cluster.api.ManagerAccess;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.model.Cluster.JoinTokens;
-import skep.model.Epoch;
 import skep.model.HistoryEntry.Author;
-import skep.view.GroupView;
+import skep.protocol.model.Epoch;
 
 /// The API's port to a manager of a [SimCluster].
 abstract class SimManager implements ManagerAccess {

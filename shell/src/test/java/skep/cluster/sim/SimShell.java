@@ -3,6 +3,7 @@ package skep.cluster.sim;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
+import skep.base.text.ShellWords;
 import skep.common.Api;
 import skep.common.Pacer;
 import skep.shell.Commands;
@@ -13,7 +14,6 @@ import skep.shell.dispatch.Shell;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
 import skep.shell.terminal.Console;
-import skep.text.ShellWords;
 
 /// Runs a real command over a [SimConnection].
 final class SimShell {

@@ -8,12 +8,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.common.Api;
-import skep.view.Freshness;
+import skep.health.problems.Freshness;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 
 /// A command's connection to a [VirtualSwarm]. It reads the progress of a rollout directly from the
 /// leader, because time would skip ahead while a line is on its way through a socket.

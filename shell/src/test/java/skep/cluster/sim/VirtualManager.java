@@ -9,8 +9,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import skep.base.testing.Await;
-import skep.client.ManagerReport.HeardNodes;
-import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
 import skep.cluster.api.ManagerAccess.NodeCalls;
@@ -32,11 +30,13 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
+import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
-import skep.model.ClientAddress;
 import skep.model.HistoryEntry.Author;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport.HeardNodes;
+import skep.protocol.NetworkProblem;
+import skep.spec.ClientAddress;
 
 /// A manager of a [VirtualSwarm] with the leader's jobs. Any thread may call it.
 final class VirtualManager extends SimManager implements Store.Listener {

@@ -9,10 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.DaemonDialer;
 import skep.client.DaemonInfo.Peer;
-import skep.client.DryRun;
-import skep.client.ReaddressRequest;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.CommandHandler;
@@ -34,10 +30,14 @@ import skep.cluster.session.SessionLink.SessionConnector;
 import skep.cluster.stats.StatsStore;
 import skep.cluster.transfer.Transfers;
 import skep.model.Cluster;
-import skep.model.Epoch;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
+import skep.protocol.DryRun;
+import skep.protocol.ReaddressRequest;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.model.Epoch;
 
 /// One node of a [VirtualSwarm]: its API and its agent. Its membership cannot change.
 final class VirtualNode implements NodeControl, AutoCloseable {

@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
 import skep.common.ApiStream;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.SwarmNews;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.SwarmNews;
 
 /// A [SwarmWatch] without threads, whose heartbeats the caller makes.
 public final class SteppedWatch implements AutoCloseable {

@@ -3,8 +3,8 @@ package skep.shell.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import skep.health.NodeData;
 import skep.shell.FakeApi;
-import skep.view.NodeData;
 
 /// What `bootstrap rm`, `reset` and `replace` say about the data on host `two`.
 final class HostDataTest {

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.bootstrap.host.RebootNeed;
 import skep.client.ReportedProblem;
 import skep.common.UserError;
+import skep.health.Problem;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.RebootTurn;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
-import skep.view.Problem;
+import skep.spec.RebootTurn;
 
 /// A host is its name and its traits. `m1` leads, other names with `m` are managers, and each node
 /// has the same name as its host.

@@ -41,12 +41,12 @@ import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeDescription.EngineOutage;
-import skep.model.RebootTurn;
 import skep.shell.ClientApi;
 import skep.shell.Run;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.ingress.RouteNames.SingleNode;
 import skep.shell.rehearse.RehearseCommand;
+import skep.spec.RebootTurn;
 import skep.text.JsonText;
 
 /// The plan and the runner on three managers in virtual time. The third has a project in place.

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import skep.health.Quorum;
 import skep.model.Node.NodeState;
 import skep.shell.bootstrap.RemovalRules.Claim;
 import skep.shell.bootstrap.RemovalRules.Identity;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
-import skep.view.Quorum;
 
 class RemovalRulesTest {
   private static final List<NodeRow> NODES =

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.LogLine;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 

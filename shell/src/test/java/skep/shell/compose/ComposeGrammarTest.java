@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.text.ShellWords;
 import skep.shell.Commands;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.text.JsonText;
-import skep.text.ShellWords;
 
 /// What `skep compose` does without a swarm: its words, and `config`.
 final class ComposeGrammarTest {

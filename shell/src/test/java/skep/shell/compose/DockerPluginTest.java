@@ -16,9 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.ProcessResult;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
+import skep.base.text.ShellWords;
 import skep.shell.FakeApi;
 import skep.shell.Run;
-import skep.text.ShellWords;
 
 /// `skep compose install`, and its script under Docker's real client. A stand-in for skep prints
 /// what it gets.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import skep.client.TaskTransfers.UnsavedFiles;
+import skep.protocol.TaskTransfers.UnsavedFiles;
 
 final class FileLossWarningTest {
   private static Optional<UnsavedFiles> lost(int count, String... paths) {

@@ -6,9 +6,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.text.YamlText;
 import skep.shell.format.TextTable.Spacing;
 import skep.text.JsonText;
-import skep.text.YamlText;
 
 class FormatsTest {
   private static final Listing<String> LISTING =

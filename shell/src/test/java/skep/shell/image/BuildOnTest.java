@@ -14,12 +14,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.PushedImages;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.PushedImage;
+import skep.protocol.PushedImages;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.Run;
 import skep.shell.user.SampleKeys;
 

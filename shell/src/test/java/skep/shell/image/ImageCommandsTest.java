@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.PushedImage;
-import skep.oci.ArchiveWriter;
-import skep.oci.ImageArchive;
+import skep.protocol.oci.ArchiveWriter;
+import skep.protocol.oci.ImageArchive;
 import skep.shell.Run;
 
 /// Pushed images in a virtual swarm, whose workers have no access to the API. A script stands in

@@ -10,14 +10,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.PushedImages;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.node.RealSwarm;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
-import skep.oci.ImageArchive;
-import skep.oci.LayerExchange;
+import skep.protocol.PushedImages;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
+import skep.protocol.oci.ImageArchive;
+import skep.protocol.oci.LayerExchange;
 
 /// A node reports the load of an uploaded image, but only to a client that asks for that.
 @ExtendWith(RealSwarm.Shared.class)

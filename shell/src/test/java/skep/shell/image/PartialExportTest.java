@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.sim.VirtualSwarm;
-import skep.oci.ImageArchive;
+import skep.protocol.oci.ImageArchive;
 import skep.shell.Run;
 import skep.text.Sha256;
 import skep.text.Value;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import skep.model.NodeDescription.Platform;
-import skep.oci.ArchiveWriter;
-import skep.oci.ImageConfig;
+import skep.protocol.oci.ArchiveWriter;
+import skep.protocol.oci.ImageConfig;
 import skep.text.Sha256;
 
 /// Archives of images whose layers are short texts.

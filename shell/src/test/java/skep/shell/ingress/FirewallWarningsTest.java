@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import skep.client.BlockedPort;
 import skep.model.ModelJson;
+import skep.protocol.BlockedPort;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 import skep.shell.service.InPlacePorts;

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import skep.client.AnsweredRequest;
-import skep.client.LogLine;
 import skep.model.ModelJson;
+import skep.protocol.AnsweredRequest;
+import skep.protocol.LogLine;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.StackDocument.StackChange;
-import skep.client.StackDocument.StackChanges;
 import skep.project.up.PlannedChanges;
+import skep.protocol.StackDocument.StackChange;
+import skep.protocol.StackDocument.StackChanges;
 import skep.shell.Views;
 
 final class PlannedChangesTest {

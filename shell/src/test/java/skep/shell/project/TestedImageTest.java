@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.health.ServiceHealth;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -16,7 +17,6 @@ import skep.project.image.TestedImage;
 import skep.shell.Views;
 import skep.text.JsonText;
 import skep.text.Value;
-import skep.view.ServiceHealth;
 
 final class TestedImageTest {
   /// @param digests one for each running task; `-`: its image has none

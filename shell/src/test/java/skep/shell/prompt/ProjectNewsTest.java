@@ -17,13 +17,13 @@ import skep.client.RouteInfo;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.StacksApi;
 import skep.common.watch.SwarmWatch;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.shell.CommandsForTests;
 import skep.shell.Views;
 import skep.shell.line.Completer;
 import skep.shell.line.Names;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.SwarmNews;
 
 /// What the shell announces, shows and completes of a project.
 final class ProjectNewsTest {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
+import skep.health.problems.SwarmView;
 import skep.model.ModelJson;
 import skep.shell.CommandsForTests;
 import skep.shell.FakeDaemon;
@@ -38,7 +39,6 @@ import skep.shell.prompt.Repl.ReplParts;
 import skep.shell.prompt.SwarmConnection.Swarms;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.Editor;
-import skep.watch.SwarmView;
 
 class PromptScreenTest {
   @TempDir Path directory;

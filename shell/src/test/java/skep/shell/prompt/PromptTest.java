@@ -8,6 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.health.EventLine;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -15,11 +20,6 @@ import skep.shell.Views;
 import skep.shell.context.SwarmPin;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
-import skep.view.EventLine;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
-import skep.watch.SwarmView.SwarmNews;
 
 class PromptTest {
   private static String prompt(SwarmView view, boolean isAscii) {

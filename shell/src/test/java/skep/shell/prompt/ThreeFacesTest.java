@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.base.Directories;
+import skep.base.text.ShellWords;
 import skep.shell.CommandsForTests;
 import skep.shell.SampleSwarm;
 import skep.shell.command.Command;
@@ -27,7 +28,6 @@ import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.ProcessShell;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.Console.Keyboard;
-import skep.text.ShellWords;
 
 /// Three faces, one output: every command's help and examples print the same bytes as one command,
 /// in a script and at the prompt, and end with the same code.

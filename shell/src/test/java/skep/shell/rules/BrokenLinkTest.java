@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Obeys;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
-import skep.view.ProblemKind;
+import skep.health.ProblemKind;
 
 /// The managers are node1, which leads, node2 and node3. The worker is node4.
 final class BrokenLinkTest {

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
-import skep.client.TaskTransfers;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.sim.VirtualSwarm;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.Run;
 import skep.shell.user.SampleKeys;
 

@@ -20,11 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Obeys;
 import skep.client.ApiPath;
-import skep.client.RegistryRequests.CheckedLogins;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.engine.scripted.ScriptedLogins;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.ModelJson;
+import skep.protocol.RegistryRequests.CheckedLogins;
+import skep.protocol.RegistryRequests.RegistryResponse;
 import skep.shell.ClientApi;
 import skep.shell.Run;
 

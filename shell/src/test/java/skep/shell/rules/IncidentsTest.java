@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Obeys;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.NodeDescription.EngineOutage;
-import skep.model.RebootTurn;
 import skep.shell.Run;
+import skep.spec.RebootTurn;
 
 /// `status`, `why` and `doctor`, which prints the list of problems, name the same cause and
 /// command.

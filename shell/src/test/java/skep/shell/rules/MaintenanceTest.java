@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.VirtualSwarm;
-import skep.model.RoutePage;
+import skep.spec.RoutePage;
 
 /// `skep maintenance` and `x-skep-pages`, in a virtual swarm.
 final class MaintenanceTest {

@@ -26,10 +26,10 @@ import skep.base.Directories;
 import skep.base.testing.Obeys;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
-import skep.model.DiscoveryRole;
+import skep.health.ProblemKind;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
-import skep.view.ProblemKind;
+import skep.spec.DiscoveryRole;
 
 /// Each test causes a problem, types what skep prints, and looks at containers, data and visitors.
 final class ObeyedAdviceTest {

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Pacer;
 import skep.common.watch.SwarmViews;
+import skep.health.Problem;
+import skep.health.ProblemKind;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.shell.ClientApi;
 import skep.shell.Operator;
@@ -27,8 +29,6 @@ import skep.shell.Operator.End;
 import skep.shell.Operator.Screen;
 import skep.shell.Run;
 import skep.shell.command.CommandContext;
-import skep.view.Problem;
-import skep.view.ProblemKind;
 
 /// A virtual swarm with the project `shop` and an operator who obeys. It records the kinds of
 /// problem that the advice has ended.

@@ -22,8 +22,8 @@ import skep.client.DaemonDialer;
 import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.watch.SteppedWatch;
-import skep.view.Problem;
-import skep.watch.ViewPart;
+import skep.health.Problem;
+import skep.health.problems.ViewPart;
 
 /// Neither a command nor the dashboard reports a part of the swarm as healthy if it could not read
 /// that part.

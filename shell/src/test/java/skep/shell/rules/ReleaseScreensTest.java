@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Subprocess;
-import skep.view.DisplayWidth;
+import skep.health.DisplayWidth;
 
 /// Screens name a release by its commit and subject, and pipes keep the released wording.
 final class ReleaseScreensTest {

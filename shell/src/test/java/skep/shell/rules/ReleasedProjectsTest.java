@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.backup.BackupException;
 import skep.cluster.node.ReleaseData;
 import skep.cluster.node.manager.SwarmBackups;
 import skep.cluster.sim.VirtualSwarm;
@@ -25,6 +24,7 @@ import skep.model.Network;
 import skep.model.Service;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.Secret;
+import skep.protocol.backup.BackupException;
 
 /// A swarm gets the specs that a release's own `up` has stored, and then this build runs `up` on
 /// the same files. The tasks stay pending, because a backup does not have the mounted project

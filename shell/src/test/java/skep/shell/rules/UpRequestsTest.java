@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.StackRead;
 import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.watch.SwarmWatch;
+import skep.protocol.StackRead;
 import skep.shell.context.DaemonApi;
 import skep.shell.user.SampleKeys;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import skep.client.LogLine;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 

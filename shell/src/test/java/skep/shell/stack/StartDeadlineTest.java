@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Task;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
 
 class StartDeadlineTest {
   private static final String UP = "'skep.compose': 'true'";

@@ -14,13 +14,13 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.backup.BackupFile;
 import skep.base.AtomicFile;
 import skep.base.Subprocess;
-import skep.client.SwarmRequests.Recovered;
-import skep.model.Backup;
-import skep.model.Epoch;
 import skep.model.ModelJson;
+import skep.protocol.SwarmRequests.Recovered;
+import skep.protocol.backup.BackupFile;
+import skep.protocol.model.Backup;
+import skep.protocol.model.Epoch;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 

@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.client.ManagerReport.PeerReport;
-import skep.client.ManagerReport.Survey;
-import skep.client.SwarmRequests.LeaderTransferred;
-import skep.client.SwarmRequests.Recovered;
-import skep.model.Epoch;
 import skep.model.ModelJson;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.ManagerReport.Survey;
+import skep.protocol.SwarmRequests.LeaderTransferred;
+import skep.protocol.SwarmRequests.Recovered;
+import skep.protocol.model.Epoch;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 

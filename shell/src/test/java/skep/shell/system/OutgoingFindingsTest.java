@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import skep.client.OutgoingCheck;
+import skep.protocol.OutgoingCheck;
 
 class OutgoingFindingsTest {
   @Test

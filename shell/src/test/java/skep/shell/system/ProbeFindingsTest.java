@@ -10,12 +10,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.Probe;
-import skep.client.Probe.Result;
-import skep.client.ProbeReport;
-import skep.client.ProbeReport.ActiveFirewall;
 import skep.model.Node;
 import skep.model.NodeDescription.EngineOutage;
+import skep.protocol.Probe;
+import skep.protocol.Probe.Result;
+import skep.protocol.ProbeReport;
+import skep.protocol.ProbeReport.ActiveFirewall;
 import skep.shell.Views;
 import skep.shell.system.Finding.Grade;
 

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
+import skep.base.text.ShellWords;
 import skep.client.ApiClient;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 import skep.text.JsonText;
-import skep.text.ShellWords;
 
 /// The recipes of `team.md` as printed, with the project of the guide, by a deployer of a swarm in
 /// this process. Host names end in `.test`, so that certificates come from the swarm's own CA.

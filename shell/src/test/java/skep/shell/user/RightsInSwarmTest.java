@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.MountSources;
-import skep.client.PushedImages;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.sim.VirtualSwarm;
+import skep.protocol.MountSources;
+import skep.protocol.PushedImages;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
 

@@ -24,14 +24,14 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.client.TaskTransfers;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
-import skep.client.UserRequests;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.UsersApi;
 import skep.model.ModelJson;
 import skep.model.User;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
+import skep.protocol.UserRequests;
 import skep.shell.Run;
 
 /// Users of a virtual swarm. They enter by the relay's socket of a follower.

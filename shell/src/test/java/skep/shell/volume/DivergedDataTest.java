@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.backup.VolumeArchive;
-import skep.client.VolumeBackups.BackupManifest;
-import skep.client.VolumeChanges.InstallOrder;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.core.volumes.CopyFacts;
 import skep.model.ModelJson;
+import skep.protocol.VolumeBackups.BackupManifest;
+import skep.protocol.VolumeChanges.InstallOrder;
+import skep.protocol.backup.VolumeArchive;
 import skep.shell.Run;
 
 /// What a promotion or a restore leaves on the old home, in a virtual swarm.

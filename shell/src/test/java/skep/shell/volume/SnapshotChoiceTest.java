@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.BackupSnapshotBuilder;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.BackupRetention;
+import skep.protocol.BackupSnapshotBuilder;
+import skep.protocol.VolumeBackups.BackupSnapshot;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.Console.Keyboard;
 

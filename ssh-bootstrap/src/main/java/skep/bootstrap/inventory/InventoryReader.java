@@ -23,12 +23,12 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.parser.Parser;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
-import skep.base.Failures;
+import skep.base.text.TextFile;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.Inventory.SudoMode;
-import skep.text.TextFile;
+import skep.text.Failures;
 
 /// Reads an inventory file.
 public final class InventoryReader {

@@ -3,8 +3,8 @@ package skep.bootstrap.inventory;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import skep.base.text.YamlText;
 import skep.text.Value;
-import skep.text.YamlText;
 
 /// Writes an inventory as a file. It uses the key `cluster`, because earlier versions refuse
 /// `swarm`, and scripts edit the output of `bootstrap init`.

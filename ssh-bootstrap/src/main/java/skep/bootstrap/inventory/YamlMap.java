@@ -17,8 +17,8 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import skep.base.text.ClosestWord;
 import skep.bootstrap.inventory.Inventory.InventoryException;
-import skep.text.ClosestWord;
 
 /// A mapping in the file. It collects the faults of the keys that are read, and in the end reports
 /// all keys that were not read. Not thread-safe.

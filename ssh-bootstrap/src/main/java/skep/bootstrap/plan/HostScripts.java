@@ -1,9 +1,9 @@
 package skep.bootstrap.plan;
 
 import java.time.Duration;
-import skep.base.Hashes;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts;
+import skep.text.Hashes;
 
 /// Scripts of the steps. {@link #undo} contains everything that they create.
 final class HostScripts {

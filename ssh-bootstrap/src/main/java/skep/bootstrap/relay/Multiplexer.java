@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.client.DaemonDialer;
+import skep.text.Failures;
 
 /// Carries many connections over one byte stream. The client sends on a new connection without
 /// waiting for the server, so a request costs one round trip. Thread-safe.

@@ -9,9 +9,9 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
-import skep.base.Failures;
 import skep.bootstrap.relay.Multiplexer.FrameType;
 import skep.client.DaemonDialer;
+import skep.text.Failures;
 
 /// One connection of a [Multiplexer]. One thread may read while another writes; any may close.
 final class MuxConnection implements DaemonDialer.Connection {

@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import skep.base.Failures;
-import skep.outgoing.OutgoingHttp;
+import skep.base.outgoing.OutgoingHttp;
+import skep.text.Failures;
 
 /// HTTP GET that follows redirects and may be slow, but not stall.
 ///

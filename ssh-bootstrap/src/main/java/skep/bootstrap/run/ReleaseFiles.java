@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts;
@@ -23,6 +22,7 @@ import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Runtimes;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.plan.Work.Cargo;
+import skep.text.Failures;
 
 /// Provides the jar and the runtimes for one run. A runtime is made or downloaded only when a plan
 /// needs it. Not thread-safe.

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.base.ProcessResult.Ending;
 import skep.base.Subprocess;
@@ -17,6 +16,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.plan.BootstrapPlan.Release.JavaRuntime;
 import skep.bootstrap.plan.Runtimes;
+import skep.text.Failures;
 
 /// Identifies the runtime in a file given with `--runtime`. The platform is read from the ELF
 /// header of `bin/java`, because the `release` file of a jlink image does not name it.

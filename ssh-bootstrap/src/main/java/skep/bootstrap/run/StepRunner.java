@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -14,6 +13,7 @@ import skep.bootstrap.host.Script;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.RunContext.WaitLimits;
+import skep.text.Failures;
 
 /// Carries out one step: checks whether it is already done, does it, verifies the result, and
 /// writes both journals.

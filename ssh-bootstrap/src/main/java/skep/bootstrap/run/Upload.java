@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
-import skep.base.Failures;
-import skep.base.Hashes;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
 import skep.bootstrap.plan.Work;
+import skep.text.Failures;
+import skep.text.Hashes;
 
 /// Uploads a file and installs it as root. Its hash is checked where only root can change it. A
 /// file that is already there is not sent again.

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.ssh.KnownHosts.Sight;
+import skep.text.Failures;
 
 /// One connection and login by the built-in client.
 final class JschLogin {

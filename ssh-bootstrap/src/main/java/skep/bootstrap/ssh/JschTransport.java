@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.bootstrap.host.RemoteHost.Stream;
+import skep.text.Failures;
 
 /// A connection by the built-in client.
 ///

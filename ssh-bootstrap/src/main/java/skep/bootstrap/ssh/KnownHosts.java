@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import skep.base.Hashes;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
+import skep.text.Hashes;
 
 /// Known keys of a host, and the check of the key that it sent. The connection continues only with
 /// a trusted key. If the policy allows it, a new key is trusted temporarily so that the operator

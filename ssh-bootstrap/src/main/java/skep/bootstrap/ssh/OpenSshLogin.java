@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import skep.base.Failures;
 import skep.base.SshOutput;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.ssh.OpenSshPrompts.UnknownKey;
+import skep.text.Failures;
 
 /// Logs in with the system's `ssh`, under the same rules for host keys as the built-in client.
 ///

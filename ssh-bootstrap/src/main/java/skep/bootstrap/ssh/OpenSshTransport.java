@@ -16,8 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import skep.base.Failures;
 import skep.bootstrap.host.RemoteHost.Stream;
+import skep.text.Failures;
 
 /// A connection by the system's `ssh`. All commands and sockets share one login.
 final class OpenSshTransport implements Transport {

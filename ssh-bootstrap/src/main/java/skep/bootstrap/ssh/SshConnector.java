@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.ssh.JschLogin.Opened;
+import skep.text.Failures;
 
 /// Logs in to hosts, with JSch unless [ClientChoice] selects the system's `ssh`. If JSch fails,
 /// `ssh` is tried once. Connections to jump hosts are shared. Thread-safe.

@@ -17,7 +17,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
-import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -26,6 +25,7 @@ import skep.bootstrap.host.Script.Outcome;
 import skep.bootstrap.relay.Multiplexer;
 import skep.bootstrap.relay.RelayProcess;
 import skep.client.StreamConnection;
+import skep.text.Failures;
 
 /// A host with an SSH connection.
 public final class SshHost implements RemoteHost {

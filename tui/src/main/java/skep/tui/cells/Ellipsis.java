@@ -2,7 +2,7 @@ package skep.tui.cells;
 
 import java.util.Arrays;
 import java.util.List;
-import skep.view.DisplayWidth;
+import skep.health.DisplayWidth;
 
 /// Shortens names so that they still differ.
 public final class Ellipsis {

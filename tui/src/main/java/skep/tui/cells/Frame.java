@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.health.DisplayWidth;
 import skep.tui.cells.Area.Size;
-import skep.view.DisplayWidth;
 
 /// The cells of one screen, while it is drawn and then as it is to be shown. What is drawn outside
 /// is dropped. Not thread-safe; it must not be changed once it is shown.

@@ -2,7 +2,7 @@ package skep.tui.cells;
 
 import java.util.ArrayList;
 import java.util.List;
-import skep.view.DisplayWidth;
+import skep.health.DisplayWidth;
 
 /// One line of text in several styles.
 public record Line(List<Span> spans) {

@@ -1,6 +1,6 @@
 package skep.tui.cells;
 
-import skep.view.Tone;
+import skep.health.Tone;
 
 /// Meaning of a piece of the screen; the terminal's palette decides its appearance. Every meaning
 /// is also there as a word or a mark: colour only helps.

@@ -2,9 +2,9 @@ package skep.tui.lists;
 
 import java.util.List;
 import java.util.Locale;
+import skep.health.PlotUnit;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
-import skep.view.PlotUnit;
 
 /// Numbers for narrow columns.
 public final class Amounts {

@@ -11,24 +11,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import skep.client.PastMinute.PastService;
-import skep.client.RevisionInfo;
-import skep.client.StatsPoint;
+import skep.health.NaturalOrder;
+import skep.health.PlotUnit;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.Tone;
+import skep.health.VolumeText;
+import skep.health.problems.PastMinute.PastService;
+import skep.health.problems.ReleaseText;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
-import skep.model.SeriesKind;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.VolumeType;
+import skep.protocol.RevisionInfo;
+import skep.protocol.StatsPoint;
+import skep.protocol.model.SeriesKind;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.VolumeType;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.NaturalOrder;
-import skep.view.PlotUnit;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.view.Tone;
-import skep.view.VolumeText;
-import skep.watch.ReleaseText;
 
 /// The applications, now or in a past minute: each project with its services below it, then the
 /// services of no project.

@@ -1,7 +1,7 @@
 package skep.tui.lists;
 
-import skep.client.UserRequests;
 import skep.model.User;
+import skep.protocol.UserRequests;
 
 /// Who uses the dashboard, and where they enter the swarm.
 ///

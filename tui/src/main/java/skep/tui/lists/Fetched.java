@@ -4,10 +4,10 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.client.ChangeHistory;
-import skep.client.PushedImages.ImageUse;
-import skep.client.RevisionInfo;
-import skep.model.RehearsalReport;
+import skep.protocol.ChangeHistory;
+import skep.protocol.PushedImages.ImageUse;
+import skep.protocol.RevisionInfo;
+import skep.protocol.model.RehearsalReport;
 
 /// The response to the last [Request]: data that the swarm's events do not carry, and that is read
 /// only while a view shows it.

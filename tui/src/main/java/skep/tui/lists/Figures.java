@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
-import skep.client.NodeUsage;
 import skep.client.RouteInfo;
-import skep.client.StatsPoint;
-import skep.model.SeriesKind;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
-import skep.watch.SwarmUsage.TaskLoad;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
+import skep.health.problems.SwarmUsage.TaskLoad;
+import skep.protocol.NodeUsage;
+import skep.protocol.StatsPoint;
+import skep.protocol.model.SeriesKind;
 
 /// The metrics of the swarm or of one project, service, route or node at the time shown, for tables
 /// and plot headings. The present uses live values, because the last recorded minute is old and may

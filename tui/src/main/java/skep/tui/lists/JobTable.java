@@ -1,14 +1,14 @@
 package skep.tui.lists;
 
 import java.util.List;
+import skep.health.CauseText;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
 import skep.model.ScheduleStatus;
 import skep.model.Service;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.CauseText;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
 
 /// Jobs, with their last and next run.
 public final class JobTable {

@@ -2,12 +2,12 @@ package skep.tui.lists;
 
 import java.util.ArrayList;
 import java.util.List;
+import skep.health.NodeHealth;
+import skep.health.ServiceHealth;
 import skep.model.Node.Availability;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.NodeHealth;
-import skep.view.ServiceHealth;
 
 /// Table of work in progress: services that are not yet as they should be, nodes being emptied,
 /// managers on their way in or out.

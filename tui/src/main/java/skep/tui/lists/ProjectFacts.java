@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import skep.client.StatsHistory;
+import skep.health.ProjectStatus;
+import skep.health.ProjectStatus.StatusEntry;
+import skep.health.ProjectStatus.StatusState;
+import skep.health.ProjectStatus.StatusTopic;
+import skep.health.problems.ProjectCheck;
+import skep.health.problems.ProjectRecords;
+import skep.protocol.StatsHistory;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
-import skep.view.ProjectStatus;
-import skep.view.ProjectStatus.StatusEntry;
-import skep.view.ProjectStatus.StatusState;
-import skep.view.ProjectStatus.StatusTopic;
-import skep.watch.ProjectCheck;
-import skep.watch.ProjectRecords;
 
 /// What a project's page says above its lists: the lines of `skep status`.
 public final class ProjectFacts {

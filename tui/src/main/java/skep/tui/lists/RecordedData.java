@@ -5,11 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.client.Incident;
-import skep.client.PastMinute;
-import skep.client.RevisionInfo;
-import skep.client.StatsHistory;
+import skep.health.problems.Incident;
+import skep.health.problems.PastMinute;
 import skep.model.HistoryEntry;
+import skep.protocol.RevisionInfo;
+import skep.protocol.StatsHistory;
 
 /// What the managers have recorded, as far as the screen needs it.
 ///

@@ -1,10 +1,10 @@
 package skep.tui.lists;
 
 import skep.client.IngressPort;
-import skep.view.EventLine;
-import skep.view.NodeHealth;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
+import skep.health.EventLine;
+import skep.health.NodeHealth;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
 
 /// Identifies the object of a row.
 ///

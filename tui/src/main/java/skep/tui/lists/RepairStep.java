@@ -1,8 +1,8 @@
 package skep.tui.lists;
 
 import java.util.Optional;
-import skep.view.Remedy;
-import skep.view.Remedy.Consent;
+import skep.health.Remedy;
+import skep.health.Remedy.Consent;
 
 /// A [Remedy] as the dashboard shows and runs it.
 ///

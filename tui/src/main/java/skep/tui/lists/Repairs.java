@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.view.Problem;
-import skep.view.ProblemStep.StepKind;
-import skep.view.Remedy;
-import skep.view.Remedy.Consent;
+import skep.health.Problem;
+import skep.health.ProblemStep.StepKind;
+import skep.health.Remedy;
+import skep.health.Remedy.Consent;
 
 /// Converts the advice of a [Problem] for the dashboard. Each remedy that the dashboard can run
 /// becomes a step.

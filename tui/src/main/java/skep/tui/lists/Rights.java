@@ -1,6 +1,7 @@
 package skep.tui.lists;
 
 import java.util.Optional;
+import skep.health.problems.SwarmView;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec.WorkerAccess;
@@ -8,7 +9,6 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.User;
 import skep.model.User.UserRole;
-import skep.watch.SwarmView;
 
 /// What the managers would refuse this user, so that the dashboard does not offer it. The methods
 /// return the reason, or an empty text if it is allowed. They only predict: the managers decide.

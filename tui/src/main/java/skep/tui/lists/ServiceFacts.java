@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
+import skep.health.Problem;
+import skep.health.ScheduleText;
+import skep.health.ServiceHealth;
+import skep.health.StandbyText;
+import skep.health.VolumeText;
 import skep.model.ContainerSpec.Mount;
-import skep.model.ProjectMount;
 import skep.model.StoredFile;
+import skep.spec.ProjectMount;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
-import skep.view.Problem;
-import skep.view.ScheduleText;
-import skep.view.ServiceHealth;
-import skep.view.StandbyText;
-import skep.view.VolumeText;
 
 /// What a service's page says above its tasks: problems, addresses, traffic, data and files.
 public final class ServiceFacts {

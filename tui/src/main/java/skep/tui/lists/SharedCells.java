@@ -1,16 +1,16 @@
 package skep.tui.lists;
 
 import java.util.Optional;
+import skep.health.BackupText;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.StandbyText;
+import skep.health.TaskHealth;
+import skep.health.Tone;
 import skep.model.Deployment.DeploymentVerdict;
-import skep.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
-import skep.view.BackupText;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.view.StandbyText;
-import skep.view.TaskHealth;
-import skep.view.Tone;
 
 /// The cells that several tables share.
 public final class SharedCells {

@@ -3,13 +3,13 @@ package skep.tui.lists;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.client.PastMinute;
-import skep.client.StatsHistory;
-import skep.client.StatsPoint;
-import skep.client.StatsSeries;
-import skep.model.SeriesKind;
-import skep.view.Plot;
-import skep.view.PlotUnit;
+import skep.health.Plot;
+import skep.health.PlotUnit;
+import skep.health.problems.PastMinute;
+import skep.protocol.StatsHistory;
+import skep.protocol.StatsPoint;
+import skep.protocol.StatsSeries;
+import skep.protocol.model.SeriesKind;
 
 /// The time that the dashboard shows, with what is recorded of it.
 ///

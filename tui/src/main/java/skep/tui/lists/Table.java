@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import skep.health.NaturalOrder;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
-import skep.view.NaturalOrder;
 
 /// Rows of one kind with their columns. Cells are made on demand: most rows are not on the screen.
 ///

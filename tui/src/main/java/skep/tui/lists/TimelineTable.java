@@ -11,9 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import skep.client.Incident;
-import skep.client.PastMinute;
-import skep.client.PastProblem;
+import skep.health.HistoryText;
+import skep.health.NodeHealth;
+import skep.health.Problem.Subject;
+import skep.health.QuorumText;
+import skep.health.Tone;
+import skep.health.problems.Incident;
+import skep.health.problems.PastMinute;
+import skep.health.problems.PastProblem;
 import skep.model.Cluster;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
@@ -23,11 +28,6 @@ import skep.model.Service;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.HistoryText;
-import skep.view.NodeHealth;
-import skep.view.Problem.Subject;
-import skep.view.QuorumText;
-import skep.view.Tone;
 
 /// Incidents, failures and changes on one time line, newest first. Each row leads to its minute.
 public final class TimelineTable {

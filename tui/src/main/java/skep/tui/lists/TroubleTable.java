@@ -3,17 +3,17 @@ package skep.tui.lists;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.health.Problem;
+import skep.health.Problem.Subject;
+import skep.health.ProblemKind;
+import skep.health.ServiceHealth;
+import skep.health.ServiceHealth.ServiceState;
+import skep.health.Tone;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.Repairs.Repair;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.Problem;
-import skep.view.Problem.Subject;
-import skep.view.ProblemKind;
-import skep.view.ServiceHealth;
-import skep.view.ServiceHealth.ServiceState;
-import skep.view.Tone;
 
 /// The swarm's list of problems, each with the key that helps.
 public final class TroubleTable {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.health.DisplayWidth;
 import skep.tui.lists.Ref;
-import skep.view.DisplayWidth;
 
 /// The log that is open: the lines in memory, the user's position, and what is being read.
 ///

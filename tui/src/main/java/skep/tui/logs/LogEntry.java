@@ -1,8 +1,8 @@
 package skep.tui.logs;
 
 import java.time.Instant;
-import skep.client.LogLine;
-import skep.view.SafeText;
+import skep.health.SafeText;
+import skep.protocol.LogLine;
 
 /// One row of a log: a line of a task, or a note between the lines.
 ///

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import skep.client.LogLine;
-import skep.client.LogPattern;
+import skep.protocol.LogLine;
+import skep.protocol.LogPattern;
 
 /// Which lines of a log are shown. Notes about missing lines always are.
 ///

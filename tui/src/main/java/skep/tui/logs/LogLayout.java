@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import skep.view.DisplayWidth;
+import skep.health.DisplayWidth;
 
 /// Which rows of a log are on the screen, and how they move.
 ///

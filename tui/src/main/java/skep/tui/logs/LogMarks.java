@@ -9,12 +9,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.health.TaskHealth;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TimelineTable;
-import skep.view.TaskHealth;
 
 /// What happened between the lines of a log: releases, changes, crashes and new tasks.
 public final class LogMarks {

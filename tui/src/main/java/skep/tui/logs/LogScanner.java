@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import skep.client.LogLine;
-import skep.client.LogPattern;
+import skep.protocol.LogLine;
+import skep.protocol.LogPattern;
 
 /// Reads the lines of one [LogFetch] through the log API. For one thread.
 ///

@@ -5,9 +5,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import skep.base.text.ShellWords;
 import skep.model.Service;
 import skep.model.Task;
-import skep.text.ShellWords;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 

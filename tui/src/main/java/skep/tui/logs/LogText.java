@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import skep.health.JsonLogLine;
+import skep.health.SafeText;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
-import skep.view.JsonLogLine;
-import skep.view.SafeText;
 
 /// Turns what a program wrote into what a terminal would have shown. Colours are kept, all other
 /// escape codes are removed, and a line that was redrawn shows its last state.

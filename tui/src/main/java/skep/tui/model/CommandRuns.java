@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import skep.base.SecretText;
-import skep.text.ShellWords;
+import skep.base.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.model.DashUpdate.DashStep;
 import skep.tui.resources.ProposedAction;

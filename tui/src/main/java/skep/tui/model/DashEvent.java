@@ -2,6 +2,7 @@ package skep.tui.model;
 
 import java.time.Instant;
 import java.util.List;
+import skep.health.problems.SwarmView;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.ClickTarget;
 import skep.tui.keys.Key;
@@ -12,7 +13,6 @@ import skep.tui.lists.Ref;
 import skep.tui.logs.LogBatch;
 import skep.tui.logs.LogFetch;
 import skep.tui.resources.LocalProjects;
-import skep.watch.SwarmView;
 
 /// Event of the dashboard.
 public sealed interface DashEvent {

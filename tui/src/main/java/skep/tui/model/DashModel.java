@@ -11,6 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import skep.base.LoginProgress;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.Style;
 import skep.tui.keys.KeyMap;
@@ -21,9 +24,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.ShownTime;
 import skep.tui.logs.LogBook;
 import skep.tui.resources.LocalProjects;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// State of the dashboard.
 ///

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import skep.health.SafeText;
+import skep.health.problems.SwarmView.DaemonConnection;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
@@ -16,8 +18,6 @@ import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
 import skep.tui.resources.LocalProjects;
-import skep.view.SafeText;
-import skep.watch.SwarmView.DaemonConnection;
 
 /// Update function of the dashboard: the one place that decides what happens next. Pure.
 public final class DashUpdate {

@@ -4,12 +4,12 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.SwarmStatus;
+import skep.health.NodeHealth;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.lists.DashRows;
 import skep.tui.model.DashUpdate.DashStep;
 import skep.tui.resources.Resource;
-import skep.view.NodeHealth;
 
 /// The keys that only the demo has. They need no confirmation, because nothing real is at stake.
 public final class DemoKeys {

@@ -2,14 +2,14 @@ package skep.tui.model;
 
 import java.util.List;
 import java.util.Optional;
+import skep.health.NodeHealth;
+import skep.health.ServiceHealth.ServiceState;
 import skep.model.Node.NodeState;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.model.DashUpdate.DashStep;
 import skep.tui.resources.ProposedAction;
-import skep.view.NodeHealth;
-import skep.view.ServiceHealth.ServiceState;
 
 /// The tour of the demo: one line that says what has happened and what the next key does. It goes
 /// on by what the swarm shows, so it does not matter which keys have brought that about.

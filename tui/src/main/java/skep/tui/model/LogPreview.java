@@ -2,9 +2,9 @@ package skep.tui.model;
 
 import java.util.List;
 import java.util.Optional;
+import skep.health.ServiceHealth;
 import skep.tui.lists.Ref;
 import skep.tui.logs.LogBook;
-import skep.view.ServiceHealth;
 
 /// The log that a wide terminal shows below its lists: that of the row under the cursor.
 public final class LogPreview {

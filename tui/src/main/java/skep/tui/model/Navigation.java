@@ -2,7 +2,7 @@ package skep.tui.model;
 
 import java.util.List;
 import java.util.Optional;
-import skep.text.ShellWords;
+import skep.base.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;

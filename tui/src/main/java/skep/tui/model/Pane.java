@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import skep.health.SwarmHealth;
+import skep.health.TaskHealth;
 import skep.tui.lists.AppTable;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched;
@@ -16,8 +18,6 @@ import skep.tui.resources.NodeResource;
 import skep.tui.resources.PastNodeTable;
 import skep.tui.resources.ServiceResource;
 import skep.tui.resources.TaskResource;
-import skep.view.SwarmHealth;
-import skep.view.TaskHealth;
 
 /// One part of a view: its title, and where its rows come from. Compared by identity; a pane has a
 /// constant here only if code outside of [View] refers to it.

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.health.ServiceHealth;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
@@ -12,7 +13,6 @@ import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.resources.Resource;
 import skep.tui.resources.ServiceResource;
-import skep.view.ServiceHealth;
 
 /// Contents of a view's panes.
 public final class Panes {

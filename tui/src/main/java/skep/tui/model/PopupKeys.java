@@ -2,7 +2,7 @@ package skep.tui.model;
 
 import java.util.List;
 import java.util.stream.Stream;
-import skep.client.LogPattern;
+import skep.protocol.LogPattern;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.lists.Filter;

@@ -3,14 +3,14 @@ package skep.tui.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import skep.base.text.ShellWords;
 import skep.client.SwarmStatus;
-import skep.text.ShellWords;
+import skep.health.Problem;
+import skep.health.Quorum;
+import skep.health.QuorumText;
+import skep.health.problems.SwarmView;
 import skep.tui.cells.Style;
 import skep.tui.resources.ProposedAction;
-import skep.view.Problem;
-import skep.view.Quorum;
-import skep.view.QuorumText;
-import skep.watch.SwarmView;
 
 /// Ways to recover from a lost quorum, safest first.
 public final class RecoveryAdvice {

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.text.ShellWords;
+import skep.base.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.DashRows;

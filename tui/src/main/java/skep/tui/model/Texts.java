@@ -2,12 +2,12 @@ package skep.tui.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import skep.health.DisplayWidth;
 import skep.tui.keys.Action;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.resources.Describe;
 import skep.tui.resources.Resource;
-import skep.view.DisplayWidth;
 
 /// Contents of text views.
 public final class Texts {

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import skep.health.Tone;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.keys.Key;
@@ -17,7 +18,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.TimelineTable;
 import skep.tui.lists.TimelineTable.Moment;
 import skep.tui.model.DashUpdate.DashStep;
-import skep.view.Tone;
 
 /// Moving through time, and the keys of the past. There a key does nothing unless it is listed
 /// here, so a new action is off in the past by default.

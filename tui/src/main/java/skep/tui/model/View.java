@@ -3,6 +3,7 @@ package skep.tui.model;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import skep.health.SwarmHealth;
 import skep.tui.lists.AppTable;
 import skep.tui.lists.AppTable.AppRow;
 import skep.tui.lists.ContextTable;
@@ -24,7 +25,6 @@ import skep.tui.resources.StoredFileResource;
 import skep.tui.resources.SwarmNetworkResource;
 import skep.tui.resources.TaskResource;
 import skep.tui.resources.VolumeResource;
-import skep.view.SwarmHealth;
 
 /// The registry of views. A new list is one row: its title, the words that open it after `:`, and
 /// its table. Navigation, filtering, sorting, drawing and the list of views follow from the row.

@@ -3,12 +3,12 @@ package skep.tui.model;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import skep.health.TaskHealth;
+import skep.health.problems.SwarmView.DaemonConnection;
 import skep.tui.keys.Action;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashUpdate.DashStep;
 import skep.tui.resources.Resource;
-import skep.view.TaskHealth;
-import skep.watch.SwarmView.DaemonConnection;
 
 /// Decides which keys work in the current state, so that the footer offers only those. Where it is
 /// cheap, it tries the key, which has no side effect because updates are pure.

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ChangeHistory;
+import skep.health.HistoryText;
 import skep.model.HistoryEntry;
+import skep.protocol.ChangeHistory;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.DashRows;
@@ -17,7 +18,6 @@ import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.tui.lists.TimelineTable;
-import skep.view.HistoryText;
 
 /// The changes and failures, newest first, as `skep changes` has them.
 public final class ChangeResource implements Resource {

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import skep.base.text.YamlText;
+import skep.health.OomText;
+import skep.health.TaskHealth;
 import skep.text.JsonText;
-import skep.text.YamlText;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
-import skep.view.OomText;
-import skep.view.TaskHealth;
 
 /// The lines that describe one object to people. The object's [Resource] writes them.
 public final class Describe {

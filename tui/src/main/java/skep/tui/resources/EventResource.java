@@ -3,6 +3,8 @@ package skep.tui.resources;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import skep.health.EventLine;
+import skep.health.ServiceHealth;
 import skep.model.Service;
 import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
@@ -10,8 +12,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.EventLine;
-import skep.view.ServiceHealth;
 
 /// The events. The keys of a row act on the object to which the event happened.
 public final class EventResource implements Resource {

@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.PushedImages.ImageUse;
+import skep.health.NaturalOrder;
+import skep.health.ServiceHealth;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage;
+import skep.protocol.PushedImages.ImageUse;
 import skep.text.ImageName;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
@@ -20,8 +22,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.NaturalOrder;
-import skep.view.ServiceHealth;
 
 /// The images that services run, and those that were pushed to the swarm.
 public final class ImageResource implements Resource {

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.Manager;
+import skep.health.QuorumText;
 import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.QuorumText;
 
 /// The managers: their columns and actions. The keys of a row show the manager's node.
 public final class ManagerResource implements Resource {

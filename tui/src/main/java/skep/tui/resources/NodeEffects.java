@@ -3,13 +3,13 @@ package skep.tui.resources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import skep.health.ManagerAdvice;
+import skep.health.ManagerChange;
+import skep.health.NodeHealth;
+import skep.health.Quorum;
+import skep.health.TaskHealth;
 import skep.model.Node.NodeState;
 import skep.tui.lists.Ref;
-import skep.view.ManagerAdvice;
-import skep.view.ManagerChange;
-import skep.view.NodeHealth;
-import skep.view.Quorum;
-import skep.view.TaskHealth;
 
 /// Says what the actions on nodes would do to tasks, volumes and the quorum.
 final class NodeEffects {

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import skep.client.NodeUsage;
+import skep.base.text.ShellWords;
+import skep.health.NodeHealth;
+import skep.health.Problem;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
-import skep.text.ShellWords;
+import skep.protocol.NodeUsage;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.Amounts;
@@ -24,8 +26,6 @@ import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.tui.lists.TroubleTable;
-import skep.view.NodeHealth;
-import skep.view.Problem;
 
 /// The nodes: their columns, keys and actions.
 public final class NodeResource implements Resource {

@@ -3,6 +3,8 @@ package skep.tui.resources;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import skep.health.OldCopy;
+import skep.health.Remedy;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.Amounts;
@@ -12,8 +14,6 @@ import skep.tui.lists.RepairStep;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.OldCopy;
-import skep.view.Remedy;
 
 /// The old copies of all volumes. The menu runs the remedies that each [OldCopy] has.
 public final class OldCopyResource implements Resource {

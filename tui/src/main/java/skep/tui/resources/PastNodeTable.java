@@ -2,9 +2,11 @@ package skep.tui.resources;
 
 import java.util.Comparator;
 import java.util.List;
-import skep.client.PastMinute.PastNode;
-import skep.client.StatsPoint;
-import skep.model.SeriesKind;
+import skep.health.NaturalOrder;
+import skep.health.NodeHealth;
+import skep.health.problems.PastMinute.PastNode;
+import skep.protocol.StatsPoint;
+import skep.protocol.model.SeriesKind;
 import skep.tui.cells.Style;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
@@ -12,8 +14,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.NaturalOrder;
-import skep.view.NodeHealth;
 
 /// The nodes of a past minute.
 public final class PastNodeTable {

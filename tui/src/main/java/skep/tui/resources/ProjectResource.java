@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.base.text.ShellWords;
 import skep.client.RouteInfo;
-import skep.text.ShellWords;
+import skep.health.ServiceHealth;
+import skep.health.StackHealth;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.DashRows;
@@ -20,8 +22,6 @@ import skep.tui.lists.ServiceFacts;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.ServiceHealth;
-import skep.view.StackHealth;
 
 /// The projects: their columns, keys and actions. All commands but `up` name their targets, so they
 /// work in any directory.

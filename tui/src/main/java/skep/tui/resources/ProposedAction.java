@@ -2,10 +2,10 @@ package skep.tui.resources;
 
 import java.util.List;
 import java.util.Optional;
+import skep.health.Remedy.Consent;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Fetched.Request;
 import skep.tui.lists.RepairStep;
-import skep.view.Remedy.Consent;
 
 /// A change that the user has yet to confirm.
 ///

@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import skep.client.RevisionInfo;
+import skep.health.DifferenceText;
+import skep.health.SafeText;
+import skep.health.problems.ReleaseText;
 import skep.model.Deployment;
 import skep.model.Deployment.RolloutPhase;
+import skep.protocol.RevisionInfo;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.DashRows;
@@ -16,9 +19,6 @@ import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.DifferenceText;
-import skep.view.SafeText;
-import skep.watch.ReleaseText;
 
 /// The releases of a project, newest first, as `skep releases` has them.
 public final class ReleaseResource implements Resource {

@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import skep.base.text.ShellWords;
 import skep.client.RouteInfo;
+import skep.health.problems.ProblemList;
 import skep.model.Certificate;
-import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.DashRows;
@@ -14,7 +15,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.watch.ProblemList;
 
 /// The HTTP routes: who answers a host name, by which certificate, and how well. A route's menu is
 /// that of its service.

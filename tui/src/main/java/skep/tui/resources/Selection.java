@@ -3,11 +3,11 @@ package skep.tui.resources;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import skep.health.NodeHealth;
+import skep.health.ServiceHealth;
+import skep.health.problems.SwarmView.DaemonConnection;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
-import skep.view.NodeHealth;
-import skep.view.ServiceHealth;
-import skep.watch.SwarmView.DaemonConnection;
 
 /// The objects that an action is for, with all else that the action may depend on.
 ///

@@ -2,13 +2,13 @@ package skep.tui.resources;
 
 import java.util.ArrayList;
 import java.util.List;
-import skep.compose.SpecDifference;
+import skep.health.DifferenceText;
+import skep.health.ServiceHealth;
+import skep.health.VolumeText;
 import skep.model.ServiceSpec;
+import skep.spec.SpecDifference;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
-import skep.view.DifferenceText;
-import skep.view.ServiceHealth;
-import skep.view.VolumeText;
 
 /// Says what the actions on services would do to their tasks, ports and volumes.
 final class ServiceEffects {

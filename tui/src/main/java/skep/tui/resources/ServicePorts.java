@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import skep.base.text.ShellWords;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
+import skep.health.NodeHealth;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
 import skep.model.ServiceSpec;
 import skep.spec.PortSpec;
 import skep.spec.RouteFlag;
-import skep.text.ShellWords;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
-import skep.view.NodeHealth;
 
 /// The ports and host names of one service, with the fields and proposals that change them.
 public record ServicePorts(DashRows dashRows, String service) {

@@ -12,11 +12,17 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.base.SecretText;
+import skep.base.text.ShellWords;
+import skep.health.CauseText;
+import skep.health.SafeText;
+import skep.health.ScheduleText;
+import skep.health.ServiceHealth;
+import skep.health.VolumeText;
+import skep.health.problems.SwarmUsage.LoadHistory;
 import skep.model.ClusterObject;
-import skep.model.SeriesKind;
 import skep.model.ServiceSpec;
+import skep.protocol.model.SeriesKind;
 import skep.text.ImageName;
-import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.Amounts;
@@ -28,12 +34,6 @@ import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.CauseText;
-import skep.view.SafeText;
-import skep.view.ScheduleText;
-import skep.view.ServiceHealth;
-import skep.view.VolumeText;
-import skep.watch.SwarmUsage.LoadHistory;
 
 /// The services: their columns, keys and actions.
 public final class ServiceResource implements Resource {

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.health.NaturalOrder;
+import skep.health.ServiceHealth;
 import skep.model.ClusterObject;
 import skep.model.StoredFile;
 import skep.model.VolumeBackup;
@@ -16,8 +18,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.NaturalOrder;
-import skep.view.ServiceHealth;
 
 /// The secrets and configs: their columns, users and actions. Their data is never shown.
 public final class StoredFileResource implements Resource {

@@ -3,6 +3,9 @@ package skep.tui.resources;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.health.NetworkHealth;
+import skep.health.NetworkHealth.ServiceInNetwork;
+import skep.health.NetworkHealth.TaskInNetwork;
 import skep.model.ClusterObject;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
@@ -11,9 +14,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.NetworkHealth;
-import skep.view.NetworkHealth.ServiceInNetwork;
-import skep.view.NetworkHealth.TaskInNetwork;
 
 /// The overlay networks: their columns, keys and actions, and the services and tasks in one.
 public final class SwarmNetworkResource implements Resource {

@@ -7,8 +7,8 @@ import static skep.tui.resources.ServicePorts.publishPort;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import skep.base.text.ShellWords;
 import skep.spec.PortSpec;
-import skep.text.ShellWords;
 import skep.tui.lists.Ref;
 
 /// The actions on the swarm itself. They add rows to a list, so each view chooses its own, and

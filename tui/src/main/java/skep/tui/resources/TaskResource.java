@@ -9,6 +9,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import skep.health.OomText;
+import skep.health.ServiceHealth;
+import skep.health.SwarmObjects;
+import skep.health.TaskHealth;
+import skep.health.problems.SwarmUsage.TaskLoad;
 import skep.model.Task;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
@@ -18,11 +23,6 @@ import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.OomText;
-import skep.view.ServiceHealth;
-import skep.view.SwarmObjects;
-import skep.view.TaskHealth;
-import skep.watch.SwarmUsage.TaskLoad;
 
 /// The tasks: their columns and keys. A task's menu is that of its service.
 public final class TaskResource implements Resource {

@@ -10,12 +10,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import skep.base.text.ShellWords;
+import skep.health.Advice;
+import skep.health.StandbyText;
+import skep.health.VolumeText;
 import skep.model.ModelJson;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeType;
-import skep.text.ShellWords;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
+import skep.protocol.model.VolumeInfo.VolumeType;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.Amounts;
@@ -25,9 +28,6 @@ import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
-import skep.view.Advice;
-import skep.view.StandbyText;
-import skep.view.VolumeText;
 
 /// The named volumes of all nodes: their columns, keys and actions. An action that gives up data
 /// needs the volume's name typed.

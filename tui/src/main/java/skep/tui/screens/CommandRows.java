@@ -1,6 +1,7 @@
 package skep.tui.screens;
 
 import java.time.Duration;
+import skep.health.DisplayWidth;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -10,7 +11,6 @@ import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.Popup;
 import skep.tui.model.View;
-import skep.view.DisplayWidth;
 
 /// Draws [CommandRuns#rows] below the rule of the footer.
 final class CommandRows {

@@ -5,6 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import skep.client.SwarmStatus;
+import skep.health.Quorum;
+import skep.health.QuorumText;
+import skep.health.ServiceHealth;
+import skep.health.problems.SwarmView.DaemonConnection;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -19,10 +23,6 @@ import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
-import skep.view.Quorum;
-import skep.view.QuorumText;
-import skep.view.ServiceHealth;
-import skep.watch.SwarmView.DaemonConnection;
 
 /// The whole screen.
 public final class DashView {

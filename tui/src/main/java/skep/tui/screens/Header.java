@@ -10,6 +10,13 @@ import java.util.Optional;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.Manager;
+import skep.health.DisplayWidth;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.ProjectStatus.StatusState;
+import skep.health.QuorumState;
+import skep.health.Tone;
+import skep.health.problems.SwarmView.DaemonConnection;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
@@ -17,13 +24,6 @@ import skep.tui.lists.DashRows;
 import skep.tui.lists.ProjectFacts;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoTour;
-import skep.view.DisplayWidth;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.view.ProjectStatus.StatusState;
-import skep.view.QuorumState;
-import skep.view.Tone;
-import skep.watch.SwarmView.DaemonConnection;
 
 /// The top line: which swarm, how it is, how fresh that is.
 final class Header {

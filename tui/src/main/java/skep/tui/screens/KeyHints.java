@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.health.DisplayWidth;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Frame;
@@ -20,7 +21,6 @@ import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.RepairKeys;
 import skep.tui.model.View;
 import skep.tui.model.WorkingKeys;
-import skep.view.DisplayWidth;
 
 /// The row of keys in the last line. It offers only keys that work there, the most useful first.
 final class KeyHints {

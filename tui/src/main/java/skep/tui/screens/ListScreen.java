@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import java.util.List;
 import java.util.Locale;
+import skep.health.ServiceHealth;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -18,7 +19,6 @@ import skep.tui.model.Place;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
 import skep.tui.resources.Describe;
-import skep.view.ServiceHealth;
 
 /// One list or text, with the way that led to it; two of them where a view has two.
 final class ListScreen {

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import skep.health.DisplayWidth;
+import skep.health.ServiceHealth;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Ellipsis;
@@ -29,8 +31,6 @@ import skep.tui.model.Pane;
 import skep.tui.model.Popup;
 import skep.tui.model.Texts;
 import skep.tui.screens.KeyHints.Hint;
-import skep.view.DisplayWidth;
-import skep.view.ServiceHealth;
 
 /// Draws a log: as a view of its own, below the lists, and on a service's page.
 final class LogScreen {

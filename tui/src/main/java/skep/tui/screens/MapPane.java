@@ -9,6 +9,11 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import skep.health.DisplayWidth;
+import skep.health.NodeHealth;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
+import skep.health.Tone;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task.TaskState;
@@ -24,11 +29,6 @@ import skep.tui.lists.Table.Cell;
 import skep.tui.model.DashModel;
 import skep.tui.model.Panes;
 import skep.tui.model.Place;
-import skep.view.DisplayWidth;
-import skep.view.NodeHealth;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
-import skep.view.Tone;
 
 /// The node map: a card for each node, with its load, its volumes, and a block for each task in its
 /// service's colour. A task that has just come to its node is pointed at; one on its way out is

@@ -2,12 +2,12 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import skep.health.NodeHealth;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
-import skep.view.NodeHealth;
 
 /// The nodes in one row, for an overview that has no room for their list. Those that are not ready
 /// come first if not all fit.

@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.base.OtherSwarm;
-import skep.client.PastMinute;
+import skep.health.NodeHealth;
+import skep.health.problems.PastMinute;
+import skep.health.problems.SwarmUsage;
+import skep.health.problems.SwarmView.DaemonConnection;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -15,9 +18,6 @@ import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoTour;
 import skep.tui.model.Panes;
-import skep.view.NodeHealth;
-import skep.watch.SwarmUsage;
-import skep.watch.SwarmView.DaemonConnection;
 
 /// What is wrong, then the applications with the nodes beside them, plots, and the time line. What
 /// finds no room is a tab of the applications' pane.

@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import skep.client.StatsHistory;
-import skep.client.StatsPoint;
-import skep.client.StatsSeries;
-import skep.model.SeriesKind;
+import skep.health.Plot;
+import skep.health.PlotUnit;
+import skep.health.problems.SwarmUsage;
+import skep.protocol.StatsHistory;
+import skep.protocol.StatsPoint;
+import skep.protocol.StatsSeries;
+import skep.protocol.model.SeriesKind;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -24,9 +27,6 @@ import skep.tui.lists.ShownTime.SeriesInRange;
 import skep.tui.lists.TimelineTable;
 import skep.tui.model.DashModel;
 import skep.tui.model.View;
-import skep.view.Plot;
-import skep.view.PlotUnit;
-import skep.watch.SwarmUsage;
 
 /// The plots of the swarm or of one object, in a grid, the most important first. They are of the
 /// recorded numbers; without those, of the samples that the dashboard has taken since it opened.

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import skep.health.ProjectStatus;
+import skep.health.ProjectStatus.StatusEntry;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -12,8 +14,6 @@ import skep.tui.lists.DashRows;
 import skep.tui.lists.ProjectFacts;
 import skep.tui.model.DashModel;
 import skep.tui.model.Panes;
-import skep.view.ProjectStatus;
-import skep.view.ProjectStatus.StatusEntry;
 
 /// One project in the present: its status, plots, services and releases. On a small screen the
 /// plots go first, then the lists shrink, then the lines that are all right go.

@@ -1,12 +1,12 @@
 package skep.tui.screens;
 
+import skep.health.DisplayWidth;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.model.EditLine;
 import skep.tui.model.Popup;
-import skep.view.DisplayWidth;
 
 /// Input lines, drawn.
 final class Prompts {

@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.List;
+import skep.health.RehearsalLine;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -10,7 +11,6 @@ import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.Texts;
-import skep.view.RehearsalLine;
 
 /// The result of `skep rehearse`, below a node's tasks and in the drain dialog.
 final class RehearsalBand {

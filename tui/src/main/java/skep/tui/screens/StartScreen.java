@@ -2,14 +2,14 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.List;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.model.DashModel;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
 
 /// The screens without data: the welcome, the wait for the first response, and an outage.
 final class StartScreen {

@@ -3,6 +3,7 @@ package skep.tui.screens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import skep.health.DisplayWidth;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Ellipsis;
@@ -22,7 +23,6 @@ import skep.tui.model.Menus;
 import skep.tui.model.Pane;
 import skep.tui.model.Panes;
 import skep.tui.model.View;
-import skep.view.DisplayWidth;
 
 /// A list: headings, rows, and what does not fit of the row with the cursor.
 final class TablePane {

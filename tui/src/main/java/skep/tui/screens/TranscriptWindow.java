@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.List;
+import skep.health.DisplayWidth;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -10,7 +11,6 @@ import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.EditLine;
 import skep.tui.model.Popup;
-import skep.view.DisplayWidth;
 
 /// The window of a command: what it has printed, and then its question or its result.
 final class TranscriptWindow {

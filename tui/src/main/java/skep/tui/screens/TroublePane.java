@@ -3,6 +3,7 @@ package skep.tui.screens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import skep.health.DisplayWidth;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Frame;
@@ -15,7 +16,6 @@ import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.model.DashModel;
 import skep.tui.model.Pane;
 import skep.tui.model.Panes;
-import skep.view.DisplayWidth;
 
 /// What is wrong, a line for each: its cause, the last line of its log, and the key that helps.
 final class TroublePane {

@@ -13,13 +13,13 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import skep.base.Subprocess;
+import skep.health.TerminalAlert;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.Frame;
 import skep.tui.keys.InputDecoder;
 import skep.tui.keys.Keystroke;
 import skep.tui.terminal.Palette.Colours;
 import skep.tui.terminal.Palette.Theme;
-import skep.view.TerminalAlert;
 
 /// A terminal that shows frames and reports input. While it is shown the terminal is raw and on its
 /// alternate screen; whatever ends it, a signal included, everything is put back. Thread-safe.

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ModelJson;
-import skep.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.model.Popup;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView.SwarmNews;
 
 /// A field is checked before its question, and takes what its command takes.
 final class FieldChecksTest {

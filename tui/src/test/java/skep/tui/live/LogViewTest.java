@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import skep.client.LogLine;
+import skep.health.TaskHealth;
+import skep.protocol.LogLine;
 import skep.tui.SampleLogs;
 import skep.tui.SampleRecord;
 import skep.tui.SampleSwarm;
@@ -19,7 +20,6 @@ import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.TimeKeys;
 import skep.tui.screens.DashView;
-import skep.view.TaskHealth;
 
 /// The log view, driven by the bytes that a terminal sends.
 final class LogViewTest {

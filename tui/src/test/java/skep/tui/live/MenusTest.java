@@ -15,10 +15,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.LoginProgress;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
+import skep.health.SwarmObjects.ObjectChange;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
-import skep.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
@@ -36,11 +41,6 @@ import skep.tui.model.Popup;
 import skep.tui.model.Transcript;
 import skep.tui.model.View;
 import skep.tui.resources.LocalProjects;
-import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
-import skep.watch.SwarmView.SwarmNews;
 
 /// Each action fills in a command, shows it, and runs it only after a yes.
 final class MenusTest {

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.RevisionInfo;
 import skep.model.Deployment;
 import skep.model.ModelJson;
 import skep.model.RevisionSource;
+import skep.protocol.RevisionInfo;
 
 final class RecordPollerTest {
   @ParameterizedTest

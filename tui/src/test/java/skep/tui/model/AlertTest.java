@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.health.problems.SwarmView;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
-import skep.watch.SwarmView;
-import skep.watch.SwarmView.SwarmNews;
 
 /// New failures alert the user; those found at the first load do not.
 final class AlertTest {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import skep.client.NodeUsage.UsageReport;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ModelJson;
 import skep.model.TaskSpec;
+import skep.protocol.NodeUsage.UsageReport;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
-import skep.watch.SwarmView.SwarmNews;
 
 final class DemoKeysTest {
   @Test

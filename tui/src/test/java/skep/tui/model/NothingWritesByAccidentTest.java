@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import skep.health.SwarmObjects.ObjectChange;
 import skep.model.ComposeLabels;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
@@ -17,7 +18,6 @@ import skep.tui.keys.KeyMap;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashUpdate.DashStep;
 import skep.tui.resources.LocalProjects;
-import skep.view.SwarmObjects.ObjectChange;
 
 /// Goes through every key of every view: nothing that is pressed once, and no Enter after it, may
 /// reach the swarm.

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.health.EventLine;
+import skep.health.SwarmObjects.ObjectChange;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
@@ -12,9 +15,6 @@ import skep.model.NodeDescription;
 import skep.model.Service;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
-import skep.view.EventLine;
-import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The text for changes that were made before the dashboard was opened: it does not know what was
 /// before.

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import skep.health.SwarmObjects.ObjectChange;
 import skep.tui.SampleLogs;
 import skep.tui.SampleRecord;
 import skep.tui.SampleShop;
@@ -24,7 +25,6 @@ import skep.tui.lists.PlotRange;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TimelineTable;
 import skep.tui.screens.DashView;
-import skep.view.SwarmObjects.ObjectChange;
 
 /// Moving through time, and what the past shows and refuses.
 final class PastTest {

@@ -13,10 +13,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.client.UserRequests;
+import skep.health.SwarmObjects.ObjectChange;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.User;
+import skep.protocol.UserRequests;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.FrameText;
@@ -25,7 +26,6 @@ import skep.tui.lists.DashUser;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
 import skep.tui.screens.DashView;
-import skep.view.SwarmObjects.ObjectChange;
 
 /// The dashboard does not offer what the user's role cannot do. `web` is in the stack `shop`.
 public final class RightsTest {

@@ -9,6 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import skep.client.RouteInfo;
+import skep.health.SwarmObjects.ObjectChange;
+import skep.health.problems.SwarmView.SwarmNews;
+import skep.health.problems.ViewPart;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ModelJson;
@@ -21,9 +24,6 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.screens.DashView;
-import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmView.SwarmNews;
-import skep.watch.ViewPart;
 
 /// What is wrong comes first.
 final class TroublesTest {

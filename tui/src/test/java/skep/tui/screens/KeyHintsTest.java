@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.tui.SampleRecord;
 import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
@@ -24,9 +27,6 @@ import skep.tui.model.Popup;
 import skep.tui.model.RightsTest;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The last line offers only keys that work.
 final class KeyHintsTest {

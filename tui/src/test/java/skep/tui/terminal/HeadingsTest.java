@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import skep.health.ProjectStatus.StatusEntry;
+import skep.health.ProjectStatus.StatusState;
 import skep.tui.cells.Area.Size;
 import skep.tui.lists.ProjectFacts;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.Palette.Colours;
 import skep.tui.terminal.Palette.Theme;
-import skep.view.ProjectStatus.StatusEntry;
-import skep.view.ProjectStatus.StatusState;
 
 /// No heading is greener than its lines, for each pair of faults of a healthy project.
 final class HeadingsTest {

@@ -13,12 +13,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.PushedImages.ImageUse;
 import skep.client.RouteInfo;
+import skep.health.ProblemKind;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.Platform;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.protocol.PushedImages.ImageUse;
 import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
@@ -34,9 +37,6 @@ import skep.tui.model.DemoMode;
 import skep.tui.model.Panes;
 import skep.tui.model.View;
 import skep.tui.screens.DashView;
-import skep.view.ProblemKind;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.SwarmNews;
 
 /// Secrets, configs, jobs, images, history, a service's page and the demo's keys.
 final class ListScreensTest {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.client.SwarmStatus;
+import skep.health.SwarmObjects.ObjectChange;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.tui.SampleSwarm;
@@ -14,7 +15,6 @@ import skep.tui.cells.Area.Size;
 import skep.tui.cells.FrameText;
 import skep.tui.model.DashModel;
 import skep.tui.screens.DashView;
-import skep.view.SwarmObjects.ObjectChange;
 
 /// Screens do not contradict themselves, and keep skep's inner words to the views for them.
 final class PlainWordsTest {

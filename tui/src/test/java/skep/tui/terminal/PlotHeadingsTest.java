@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.RouteInfo;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ModelJson;
 import skep.tui.SampleRecord;
 import skep.tui.SampleSwarm;
@@ -14,8 +16,6 @@ import skep.tui.cells.Area.Size;
 import skep.tui.cells.FrameText;
 import skep.tui.model.DashModel;
 import skep.tui.screens.DashView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The last recorded minute has 1.2k requests per second, no errors, 50 ms and 50 % CPU.
 final class PlotHeadingsTest {

@@ -16,18 +16,22 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
-import skep.client.StatsHistory;
-import skep.client.StatsSeries;
 import skep.client.SwarmStatus;
+import skep.health.SwarmObjects;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.Certificate;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import skep.model.VolumeInfo;
+import skep.protocol.RevisionInfo;
+import skep.protocol.StatsHistory;
+import skep.protocol.StatsSeries;
+import skep.protocol.model.VolumeInfo;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.tui.SampleRecord;
@@ -42,10 +46,6 @@ import skep.tui.model.DemoMode;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.Palette.Colours;
 import skep.tui.terminal.Palette.Theme;
-import skep.view.SwarmObjects;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The page of the sample project of `ProjectCheckTest`.
 final class ProjectPageTest {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.model.ModelJson;
-import skep.model.RehearsalReport;
+import skep.protocol.model.RehearsalReport;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;

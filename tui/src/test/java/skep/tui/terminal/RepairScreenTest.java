@@ -8,8 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ModelJson;
-import skep.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.FrameText;
@@ -18,8 +20,6 @@ import skep.tui.model.DashModel;
 import skep.tui.model.RightsTest;
 import skep.tui.model.Transcript.Question;
 import skep.tui.screens.DashView;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The repair of a dead host: its steps, a step's question, and a step that fails.
 final class RepairScreenTest {

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.client.RouteInfo;
+import skep.health.SwarmObjects.ObjectChange;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ModelJson;
@@ -21,8 +23,6 @@ import skep.tui.lists.Table;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.resources.RouteResource;
-import skep.view.SwarmObjects.ObjectChange;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The view `:route`: host names with what is wrong with them and their certificates.
 final class RouteScreenTest {

@@ -8,6 +8,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.Task.TaskState;
 import skep.tui.SampleLogs;
 import skep.tui.SampleSwarm;
@@ -16,9 +19,6 @@ import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
-import skep.watch.SwarmView.SwarmNews;
 
 /// Every view at every size, as it is on a terminal: in colour, without, and in ASCII. Each is
 /// reached by keys, as a person would.

@@ -7,6 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.health.problems.SwarmView.DaemonConnection;
+import skep.health.problems.SwarmView.DaemonConnection.LossKind;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.FrameText;
@@ -14,9 +17,6 @@ import skep.tui.model.DashModel;
 import skep.tui.model.LocalSetup;
 import skep.tui.model.Popup;
 import skep.tui.screens.DashView;
-import skep.watch.SwarmView.DaemonConnection;
-import skep.watch.SwarmView.DaemonConnection.LossKind;
-import skep.watch.SwarmView.SwarmNews;
 
 /// A first start, the wait for a connection and an outage are different screens.
 final class StartScreenTest {

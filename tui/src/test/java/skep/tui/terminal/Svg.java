@@ -4,11 +4,11 @@ import com.googlecode.lanterna.SGR;
 import com.googlecode.lanterna.TextColor;
 import com.googlecode.lanterna.TextColor.ANSI;
 import java.util.List;
+import skep.health.DisplayWidth;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Style;
 import skep.tui.terminal.Palette.Colours;
 import skep.tui.terminal.Palette.Theme;
-import skep.view.DisplayWidth;
 
 /// A frame as a picture, on a terminal of 256 colours.
 final class Svg {

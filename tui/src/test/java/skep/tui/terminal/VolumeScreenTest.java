@@ -8,16 +8,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.DataWarning;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmView.SwarmNews;
 import skep.model.ModelJson;
-import skep.model.VolumeInfo;
+import skep.protocol.DataWarning;
+import skep.protocol.model.VolumeInfo;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
-import skep.watch.SwarmData;
-import skep.watch.SwarmView.SwarmNews;
 
 /// The views `:vol` and `:old`, and volumes in the list of problems and in confirmations.
 final class VolumeScreenTest {

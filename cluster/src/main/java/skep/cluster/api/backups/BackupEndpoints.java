@@ -7,9 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.client.BackupCalls;
-import skep.client.VolumeBackups.BackupRequest;
-import skep.client.VolumeBackups.BackupStarted;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -39,6 +36,9 @@ import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.model.VolumeBackup;
+import skep.protocol.BackupCalls;
+import skep.protocol.VolumeBackups.BackupRequest;
+import skep.protocol.VolumeBackups.BackupStarted;
 import skep.spec.BackupOptions;
 
 /// The routes of volume backups. No response has credentials.

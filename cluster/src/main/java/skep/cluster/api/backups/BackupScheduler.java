@@ -10,9 +10,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.client.ApiException.ErrorBody;
-import skep.client.BackupCalls;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.BackupCalls.BackupProgress;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
@@ -31,6 +28,9 @@ import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
+import skep.protocol.BackupCalls;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.BackupCalls.BackupProgress;
 
 /// The leader's part in backups. It stores what {@link BackupRuns} decides, and sends each stored
 /// run to its node until that responds with a result. It keeps nothing that a new leader would

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.BackupCalls.RepositoryAccess;
-import skep.client.BackupCalls.ScratchModel;
 import skep.core.store.ClusterState;
 import skep.core.volumes.BackupRuns;
 import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.StoredFile.Secret;
+import skep.protocol.BackupCalls.RepositoryAccess;
+import skep.protocol.BackupCalls.ScratchModel;
 
 /// Reads the newest data of a repository's secrets, for the node that runs restic.
 final class RepositorySecrets {

@@ -19,10 +19,10 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.local.NodeApi;
 import skep.cluster.engine.EngineDialer.EngineConnection;
+import skep.text.Failures;
 
 /// Passes requests on to the node's Docker Engine. Only the head of a request is read; then the
 /// connection is a tunnel for bytes in both directions. So bodies have no limit, and streams and

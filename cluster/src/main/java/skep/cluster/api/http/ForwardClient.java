@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.cluster.api.ApiRequest;
@@ -37,6 +36,7 @@ import skep.cluster.api.JsonList;
 import skep.cluster.api.PeerCalls;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.text.Failures;
 
 /// Forwards API requests to other managers over mutual TLS. Thread-safe.
 public final class ForwardClient implements PeerCalls, AutoCloseable {

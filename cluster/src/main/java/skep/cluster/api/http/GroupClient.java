@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import skep.client.ManagerReport.PeerReport;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.ca.SignedText;
 import skep.core.dispatch.EpochRule.Sighting;
 import skep.ingress.pem.CaException;
-import skep.model.Epoch;
 import skep.model.ModelJson;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.model.Epoch;
 
 /// Asks other managers for their state. Thread-safe.
 public final class GroupClient implements AutoCloseable {

@@ -7,8 +7,8 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess.GroupReporter;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// `GET /group?number=N&id=ID`: a manager's state, for every holder of a manager's certificate. Not
 /// only for members: a manager of an earlier epoch must be able to find out that it is outdated.

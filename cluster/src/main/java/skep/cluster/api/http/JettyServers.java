@@ -16,8 +16,8 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
-import skep.base.Failures;
 import skep.cluster.api.ApiResponse;
+import skep.text.Failures;
 
 /// Creates, starts and stops this package's Jetty servers.
 final class JettyServers {

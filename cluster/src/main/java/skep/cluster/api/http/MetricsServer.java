@@ -8,12 +8,12 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
-import skep.base.Failures;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
-import skep.model.MetricsAddress;
+import skep.spec.MetricsAddress;
+import skep.text.Failures;
 
 /// Answers `GET /metrics` on a TCP port, for everybody who reaches it, and nothing else.
 public final class MetricsServer implements AutoCloseable {

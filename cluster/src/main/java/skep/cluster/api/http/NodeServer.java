@@ -22,7 +22,6 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.websocket.server.ServerWebSocketContainer;
 import org.eclipse.jetty.websocket.server.WebSocketUpgradeHandler;
 import org.jspecify.annotations.Nullable;
-import skep.base.Failures;
 import skep.cluster.api.Admission;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ManagerAccess.GroupReporter;
@@ -33,6 +32,7 @@ import skep.cluster.ca.UnauthenticatedLimit;
 import skep.core.requests.ControlException;
 import skep.ingress.pem.CaException;
 import skep.model.Node.NodeRole;
+import skep.text.Failures;
 
 /// The swarm port of a manager, TLS 1.3: joining, the API for requests forwarded by other nodes
 /// (under `/api`), managers' state for each other, agents' sessions, and nodes' answers to requests

@@ -6,11 +6,11 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
-import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.ModelJson;
+import skep.text.Failures;
 
 /// Results of calls between nodes.
 final class PeerResponses {

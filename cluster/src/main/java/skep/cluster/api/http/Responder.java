@@ -14,12 +14,12 @@ import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
-import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.model.SkepVersion;
+import skep.text.Failures;
 
 /// Writes responses, blocking, on the request's virtual thread. Closing it ends the streams.
 final class Responder implements AutoCloseable {

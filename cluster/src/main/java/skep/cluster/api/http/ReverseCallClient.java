@@ -17,10 +17,10 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import skep.base.Failures;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
+import skep.text.Failures;
 
 /// Sends this node's responses to the manager that asked, over mutual TLS. Thread-safe.
 public final class ReverseCallClient implements AutoCloseable {

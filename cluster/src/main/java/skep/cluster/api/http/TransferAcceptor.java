@@ -11,17 +11,17 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.ApiException.ErrorBody;
 import skep.client.DaemonDialer;
-import skep.client.TransferRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.SwarmTexts;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.transfer.TransferDialer;
 import skep.cluster.transfer.Transfers;
 import skep.model.ModelJson;
+import skep.protocol.TransferRequest;
+import skep.text.Failures;
 
 /// Accepts the requests whose connections become transfers.
 final class TransferAcceptor extends Handler.Abstract {

@@ -21,11 +21,11 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 import org.eclipse.jetty.util.Callback;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.local.NodeApi;
+import skep.text.Failures;
 
 /// The API of a node on its unix socket, with that of its Docker Engine. Everybody who can open the
 /// socket is an operator.

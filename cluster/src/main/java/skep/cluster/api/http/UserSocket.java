@@ -18,8 +18,8 @@ import org.eclipse.jetty.server.Request;
 import skep.cluster.api.server.SwarmApi;
 import skep.core.access.Caller;
 import skep.core.requests.ControlException;
+import skep.health.LeaderStatus;
 import skep.model.User;
-import skep.view.LeaderStatus;
 
 /// Connections of the relay that sshd runs for users. Each begins with a line that has the
 /// fingerprint of the key, and goes on as HTTP. It is closed when its user loses a right, which

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.client.RegistryRequests.RegistryAction;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.client.ReportedProblem;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.images.LoginNeed;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
-import skep.view.ProblemKind;
+import skep.health.ProblemKind;
+import skep.protocol.RegistryRequests.RegistryAction;
+import skep.protocol.RegistryRequests.RegistryResponse;
 
 /// Has the leader's Engine ask registries whether they still accept logins, and stores the result.
 ///

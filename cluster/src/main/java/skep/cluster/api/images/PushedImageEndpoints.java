@@ -9,9 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import skep.client.PushedImages;
-import skep.client.PushedImages.ImageSources;
-import skep.client.PushedImages.ImageUse;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -33,9 +30,12 @@ import skep.core.requests.ImageRules;
 import skep.core.store.ClusterState;
 import skep.core.volumes.CopyImages;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.ImageSync.ImageReport;
 import skep.model.Node;
 import skep.model.PushedImage;
+import skep.protocol.PushedImages;
+import skep.protocol.PushedImages.ImageSources;
+import skep.protocol.PushedImages.ImageUse;
+import skep.protocol.model.ImageSync.ImageReport;
 
 /// The swarm's pushed images, under `/skep/`. Docker's `/images` belongs to each node's Engine.
 public final class PushedImageEndpoints {

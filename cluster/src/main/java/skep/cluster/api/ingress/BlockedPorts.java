@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import skep.client.BlockedPort;
 import skep.client.RouteInfo;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess;
@@ -22,6 +21,7 @@ import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.Service;
 import skep.model.StackOrigin;
+import skep.protocol.BlockedPort;
 
 /// The ports and routes that firewalls of nodes block, from the nodes' reports.
 record BlockedPorts(ClusterState state, IngressFacts facts) {

@@ -2,8 +2,6 @@ package skep.cluster.api.ingress;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import skep.client.MaintenanceInfo;
-import skep.client.UnconfirmedNodes;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterWrites;
@@ -19,6 +17,8 @@ import skep.model.Maintenance;
 import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.protocol.MaintenanceInfo;
+import skep.protocol.UnconfirmedNodes;
 
 /// The projects and host names in maintenance.
 public final class MaintenanceEndpoints {

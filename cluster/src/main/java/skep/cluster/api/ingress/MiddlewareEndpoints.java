@@ -3,8 +3,6 @@ package skep.cluster.api.ingress;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import skep.client.MiddlewareInfo;
-import skep.client.MiddlewareInfo.Imported;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -16,6 +14,8 @@ import skep.core.routing.IngressRouter;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Middleware;
+import skep.protocol.MiddlewareInfo;
+import skep.protocol.MiddlewareInfo.Imported;
 
 /// The middlewares that were imported from Traefik's files. Even reading them needs full access,
 /// since they may hold password hashes and tokens.

@@ -22,7 +22,7 @@ import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.RouteSpec.Match;
-import skep.model.SeriesKind;
+import skep.protocol.model.SeriesKind;
 
 /// Reads from a manager's stored statistics how failing routes did under their last good release.
 /// Any thread may call it.

@@ -30,7 +30,6 @@ import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.RouteOutcomes;
-import skep.model.ErrorThreshold;
 import skep.model.Maintenance;
 import skep.model.Node;
 import skep.model.RouteGuards.RateLimit;
@@ -40,6 +39,7 @@ import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.StatusTexts;
 import skep.model.Task;
+import skep.spec.ErrorThreshold;
 import skep.text.GoDuration;
 
 /// State of the HTTP routes for people: what services ask for, with the nodes' reports.

@@ -9,11 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.DaemonInfo;
-import skep.client.NetworkRequests.NetworkResource;
-import skep.client.StackDocument;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
-import skep.client.SwarmRequests.UnlockKeyBody;
 import skep.cluster.api.json.DockerType.Field;
 import skep.cluster.api.json.DockerType.ListOf;
 import skep.cluster.api.json.DockerType.MapOf;
@@ -30,6 +25,11 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.TaskSpec;
+import skep.protocol.NetworkRequests.NetworkResource;
+import skep.protocol.StackDocument;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.SwarmRequests.UnlockKeyBody;
 
 /// Table of the fields of Docker's swarm objects: the value's type, when Docker's responses contain
 /// the field, and how skep treats it in a request. Fields that are not listed are skep's own.

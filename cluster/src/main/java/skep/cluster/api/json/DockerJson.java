@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import skep.base.Failures;
 import skep.cluster.api.json.DockerType.Choice;
 import skep.cluster.api.json.DockerType.Field;
 import skep.cluster.api.json.DockerType.ListOf;
@@ -38,6 +37,7 @@ import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.TextJson;
 import skep.spec.PortSpec;
+import skep.text.Failures;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -6,7 +6,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -15,6 +14,7 @@ import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Route;
 import skep.cluster.engine.EngineDialer;
+import skep.text.Failures;
 
 /// Client of the node's own Docker Engine, for requests whose responses skep completes or changes.
 final class EngineClient {

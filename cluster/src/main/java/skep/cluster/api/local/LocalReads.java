@@ -15,12 +15,12 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.JsonList;
 import skep.cluster.api.ReadAccess;
 import skep.cluster.api.server.SwarmApi;
+import skep.health.LeaderStatus;
+import skep.health.SwarmObjects;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.User;
 import skep.model.Volume;
-import skep.view.LeaderStatus;
-import skep.view.SwarmObjects;
 
 /// Reads from this node's {@link SwarmApi}.
 final class LocalReads implements ReadAccess {

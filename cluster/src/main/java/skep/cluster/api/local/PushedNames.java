@@ -4,14 +4,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import skep.client.PushedImages;
-import skep.client.PushedImages.ImageUse;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.NodeRequests;
 import skep.cluster.api.server.SwarmApi;
 import skep.model.ModelJson;
 import skep.model.PushedImage;
+import skep.protocol.PushedImages;
+import skep.protocol.PushedImages.ImageUse;
 import skep.text.JsonText;
 import skep.text.Value;
 

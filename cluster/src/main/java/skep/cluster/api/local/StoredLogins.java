@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.RegistryRequests;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.NodeRequests;
 import skep.cluster.api.server.SwarmApi;
 import skep.model.ModelJson;
+import skep.protocol.RegistryRequests;
+import skep.protocol.RegistryRequests.RegistryResponse;
 
 /// Asks a registry through the leader, so the swarm's login never reaches this node. Blocks.
 record StoredLogins(SwarmApi swarm) {

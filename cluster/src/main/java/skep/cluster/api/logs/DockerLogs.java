@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
-import skep.client.LogLine;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
@@ -16,6 +15,7 @@ import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiVersion;
 import skep.cluster.api.Call;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
 
 /// Log lines in Docker's format, for clients that do not request skep's (`format=json`): frames
 /// with a stream number (1 out, 2 err, 3 the daemon's own) and a length, or plain bytes for a

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import skep.client.SavedLogs;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.LogQuery;
@@ -17,6 +16,7 @@ import skep.cluster.api.Route;
 import skep.core.requests.Lookup;
 import skep.core.store.ClusterState;
 import skep.model.Task;
+import skep.protocol.SavedLogs;
 
 /// Logs of tasks and routes. The leader checks the request and reads them from the nodes.
 public record LogEndpoints(InstantSource clock) {

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import skep.client.LogLine;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.LogQuery;
 import skep.cluster.api.LogSelector;
@@ -24,6 +23,7 @@ import skep.cluster.engine.QueueFeed;
 import skep.core.access.Caller;
 import skep.core.access.RunOutput;
 import skep.core.store.ClusterState;
+import skep.health.NodeHealth;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -31,7 +31,7 @@ import skep.model.Node.NodeState;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
-import skep.view.NodeHealth;
+import skep.protocol.LogLine;
 
 /// Merged logs of several tasks or nodes, read from the nodes and ordered by time. A node that does
 /// not answer leaves a gap, which is reported. While following, such a node is asked again from the

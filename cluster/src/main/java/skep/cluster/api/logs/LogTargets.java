@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import skep.client.SavedLogs;
 import skep.core.access.Caller;
 import skep.core.access.Owners;
 import skep.core.access.RunOutput;
@@ -12,6 +11,7 @@ import skep.core.store.ClusterState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.protocol.SavedLogs;
 
 /// The tasks that a request for logs means in each state of the swarm, as far as its caller may
 /// read them. So a followed log gains services that are added or created again. One for each

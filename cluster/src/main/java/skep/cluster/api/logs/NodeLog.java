@@ -10,13 +10,13 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import skep.client.ApiException.ErrorBody;
-import skep.client.LogLine;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.api.NodeRequests;
 import skep.model.ModelJson;
 import skep.model.Task;
+import skep.protocol.LogLine;
 
 /// One node's part of a merged log: copies the node's response into a lane. Thread-safe.
 final class NodeLog {

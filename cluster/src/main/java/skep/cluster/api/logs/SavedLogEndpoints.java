@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.ApiException.ErrorBody;
-import skep.client.SavedLogs;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.LogSelector;
@@ -18,6 +17,7 @@ import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.protocol.SavedLogs;
 
 /// `GET /skep/saved-logs?saved=` lists what the nodes have saved, and `DELETE` purges it.
 public final class SavedLogEndpoints {

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.client.Probe;
-import skep.client.Probe.Result;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
 import skep.model.Node;
+import skep.protocol.Probe;
+import skep.protocol.Probe.Result;
 
 /// Compares a node's clock with the leader's. It is a request of its own, because the other probes
 /// take seconds.

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.client.NodeDisks;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ManagerAccess;
@@ -18,6 +17,7 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
+import skep.protocol.NodeDisks;
 import skep.text.JsonText;
 
 /// The disks of the nodes. It needs full access, since it makes each Engine visit all its files.

@@ -7,16 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import skep.base.Failures;
 import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.DaemonVersion;
 import skep.client.DaemonInfo.Peer;
 import skep.client.DaemonInfo.SwarmInfo;
-import skep.client.ReaddressRequest;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
-import skep.client.SwarmRequests.RestoreRequest;
-import skep.client.SwarmRequests.UnlockKeyBody;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiVersion;
 import skep.cluster.api.Call;
@@ -29,11 +23,17 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
+import skep.health.LeaderStatus;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
-import skep.view.LeaderStatus;
+import skep.protocol.ReaddressRequest;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.SwarmRequests.UnlockKeyBody;
+import skep.text.Failures;
 
 /// Endpoints that every node answers for itself: its state, and joining and leaving a swarm.
 ///

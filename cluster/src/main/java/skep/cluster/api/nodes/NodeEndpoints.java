@@ -17,15 +17,15 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
+import skep.health.GroupView;
+import skep.health.NodeHealth;
+import skep.health.Problem;
+import skep.health.ProblemKind;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.Reachability;
-import skep.view.GroupView;
-import skep.view.NodeHealth;
-import skep.view.Problem;
-import skep.view.ProblemKind;
 
 /// Docker's `/nodes`.
 public final class NodeEndpoints {

@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import skep.client.OutgoingCheck;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
@@ -22,6 +21,7 @@ import skep.cluster.api.Route.Answerer;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.protocol.OutgoingCheck;
 
 /// `GET /skep/outgoing`: each manager tests its connections to the CA and the webhook, because any
 /// of them may become the leader. With `local=1` only the manager that is asked does.

@@ -7,12 +7,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import skep.base.Failures;
-import skep.client.OutgoingCheck;
+import skep.base.outgoing.OutgoingHttp;
 import skep.core.certificates.CertificateReconciler;
 import skep.core.store.ClusterState;
 import skep.model.Webhook;
-import skep.outgoing.OutgoingHttp;
+import skep.protocol.OutgoingCheck;
+import skep.text.Failures;
 
 /// A server outside the swarm that managers must be able to reach.
 ///

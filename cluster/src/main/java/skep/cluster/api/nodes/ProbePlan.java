@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.client.Probe;
 import skep.core.firewall.FirewallState;
 import skep.core.overlay.plan.Tunnel;
 import skep.core.overlay.table.OverlayRouter;
@@ -19,10 +18,11 @@ import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.Network;
-import skep.model.NetworkMtu;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
+import skep.protocol.Probe;
+import skep.spec.NetworkMtu;
 
 /// Decides which probes each node runs. Nodes form a ring and test those that follow them, so every
 /// node is tested in both directions and the work does not grow with the square of their number.

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import skep.client.ApiException.ErrorBody;
-import skep.client.Probe.Result;
-import skep.client.ProbeReport;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
 import skep.model.ModelJson;
+import skep.protocol.Probe.Result;
+import skep.protocol.ProbeReport;
 
 /// Runs the probes on every ready node, and streams one {@link ProbeReport} for each. It is a
 /// stream because probes that time out take longer than a forwarded request may.

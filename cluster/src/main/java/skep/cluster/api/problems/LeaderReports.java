@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.images.PushedImageEndpoints;
@@ -14,9 +13,10 @@ import skep.cluster.api.view.VolumeView;
 import skep.cluster.api.volumes.DataWarnings;
 import skep.core.revisions.BadReleases;
 import skep.core.store.ClusterState;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmReports;
 import skep.ingress.table.IngressFacts;
-import skep.watch.SwarmData;
-import skep.watch.SwarmReports;
+import skep.protocol.NetworkProblem;
 
 /// Collects on the leader the reports that clients read through the API.
 public final class LeaderReports {

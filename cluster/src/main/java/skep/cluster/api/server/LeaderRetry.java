@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
 import skep.cluster.api.ApiResponse;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.text.Failures;
 
 /// Retries a request until its response is final, through elections and the loss of a manager. Safe
 /// because the request keeps its id, by which the log recognises it.

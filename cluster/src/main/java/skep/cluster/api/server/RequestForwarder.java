@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import skep.client.ManagerReport;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ForwardLimit;
@@ -19,8 +18,9 @@ import skep.cluster.api.swarm.ManagerReports;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.health.GroupView;
 import skep.model.Node.ManagerStatus;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport;
 
 /// Forwards requests to a manager that can answer them, skipping dead or unreachable ones.
 record RequestForwarder(PeerCalls peers, ManagerReports reports) {

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import skep.client.ApiException.ErrorBody;
 import skep.client.DaemonInfo.Peer;
-import skep.client.ManagerReport;
 import skep.client.ReportedProblem;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
@@ -48,10 +47,11 @@ import skep.core.access.ImageScope;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
-import skep.view.GroupView;
-import skep.view.LeaderStatus;
-import skep.view.Quorum;
-import skep.view.QuorumText;
+import skep.health.GroupView;
+import skep.health.LeaderStatus;
+import skep.health.Quorum;
+import skep.health.QuorumText;
+import skep.protocol.ManagerReport;
 
 /// The API of a daemon: routes each request to the node that must answer it. Requests about this
 /// node are answered here, those about the group by any manager, and those about the swarm by the

@@ -2,7 +2,6 @@ package skep.cluster.api.services;
 
 import java.util.List;
 import java.util.stream.Stream;
-import skep.client.RevisionInfo;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -19,8 +18,9 @@ import skep.core.requests.StackOrigins;
 import skep.core.revisions.Releases;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Deployment;
-import skep.model.ReleaseState;
 import skep.model.User.UserRole;
+import skep.protocol.RevisionInfo;
+import skep.protocol.model.ReleaseState;
 
 /// The revisions of services and stacks. `GET .../rollback?to=N` says what the `POST` would change.
 public final class RevisionEndpoints {

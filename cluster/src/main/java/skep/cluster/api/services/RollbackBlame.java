@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.problems.LeaderReports;
 import skep.core.requests.Lookup;
-import skep.view.Problem;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
-import skep.watch.ProblemList;
+import skep.health.Problem;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
+import skep.health.problems.ProblemList;
 
 /// Asks the list of problems whether the release that a rollback or a deployment is about to leave
 /// is blamed.

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import skep.client.ApiClient;
-import skep.client.RandomName;
 import skep.client.ServiceCreated;
 import skep.client.ServiceCreated.ServiceUpdated;
 import skep.cluster.api.ApiResponse;
@@ -27,6 +26,8 @@ import skep.core.revisions.BadReleases;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.PullOptions;
 import skep.model.DatabasePorts;
@@ -37,9 +38,8 @@ import skep.model.ServiceMode.JobMode;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.protocol.RandomName;
 import skep.spec.KeptBackups;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
 
 /// Docker's `/services`.
 public final class ServiceEndpoints {

@@ -6,8 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import skep.client.ProjectChange.ServicesSource;
-import skep.client.StackDocument;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -32,6 +30,8 @@ import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.Service;
 import skep.model.ServiceRevision;
+import skep.protocol.ProjectChange.ServicesSource;
+import skep.protocol.StackDocument;
 import skep.text.GoDuration;
 
 /// Serves the API routes under `/skep/stacks/`. The main route deploys a whole stack in one

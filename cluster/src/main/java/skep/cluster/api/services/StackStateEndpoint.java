@@ -9,8 +9,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.client.StackRead;
-import skep.client.StackState;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Route;
@@ -19,6 +17,8 @@ import skep.core.deployments.Deployments;
 import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
+import skep.protocol.StackRead;
+import skep.protocol.StackState;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -11,10 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import skep.client.Incident;
-import skep.client.PastMinute;
-import skep.client.PastProblem;
-import skep.client.StatsHistory;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
@@ -31,10 +27,14 @@ import skep.cluster.stats.SwarmRecord.RecordedProblem;
 import skep.core.access.Caller;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.health.Problem.Subject;
+import skep.health.problems.Incident;
+import skep.health.problems.PastMinute;
+import skep.health.problems.PastProblem;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Node;
 import skep.model.User.UserRole;
-import skep.view.Problem.Subject;
+import skep.protocol.StatsHistory;
 
 /// The queries of recorded numbers. Each manager answers from its own files.
 public final class PastEndpoints {

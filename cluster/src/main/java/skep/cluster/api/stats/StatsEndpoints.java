@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
@@ -41,8 +40,9 @@ import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
-import skep.model.SeriesKind;
 import skep.model.Service;
+import skep.protocol.model.SeriesKind;
+import skep.text.Failures;
 
 /// Takes frames from nodes and from other managers; see [StatsCalls].
 @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted

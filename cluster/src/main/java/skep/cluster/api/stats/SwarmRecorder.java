@@ -11,9 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import skep.client.PastMinute.PastNode;
-import skep.client.PastMinute.PastService;
-import skep.client.PastProblem;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.problems.LeaderReports;
 import skep.cluster.stats.StatsEncoder;
@@ -25,17 +22,20 @@ import skep.cluster.stats.SwarmRecord.RecordedObjects;
 import skep.cluster.stats.SwarmRecord.RecordedProblem;
 import skep.core.history.FailureCause;
 import skep.core.store.ClusterState;
+import skep.health.LeaderStatus;
+import skep.health.Problem.Subject;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
+import skep.health.problems.PastMinute.PastNode;
+import skep.health.problems.PastMinute.PastService;
+import skep.health.problems.PastProblem;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmReports;
 import skep.model.Certificate;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task.TaskState;
-import skep.view.LeaderStatus;
-import skep.view.Problem.Subject;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
-import skep.watch.ProblemList;
-import skep.watch.SwarmReports;
 
 /// Records the swarm's state and problems for each minute, if this manager leads or has no leader.
 /// It computes on the caller's thread, never on the manager's loop. Not thread-safe.

@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.client.ManagerReport;
-import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.core.rehearse.ManagerLinks;
 import skep.core.store.ClusterState;
+import skep.health.ProblemKind;
 import skep.model.Node;
-import skep.view.ProblemKind;
+import skep.protocol.ManagerReport;
+import skep.protocol.ManagerReport.HeardNodes;
 
 /// The pairs of living nodes that do not reach each other. Pure.
 ///

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import skep.client.ReportedProblem;
 import skep.core.history.OldSideWrites;
 import skep.core.store.ClusterState;
+import skep.health.ProblemKind;
 import skep.model.KeptWrites;
-import skep.view.ProblemKind;
 
 /// The problems of a swarm that was recovered while its other side went on. Pure.
 final class EpochProblems {

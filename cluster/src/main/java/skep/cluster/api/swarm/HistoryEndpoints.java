@@ -3,7 +3,7 @@ package skep.cluster.api.swarm;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
-import skep.client.ChangeHistory;
+import skep.base.text.ClosestWord;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -20,7 +20,7 @@ import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.HistoryEntry;
 import skep.model.Limits;
 import skep.model.User.UserRole;
-import skep.text.ClosestWord;
+import skep.protocol.ChangeHistory;
 
 /// The history of changes and failures. It names logins of the hosts, so it needs full access.
 public final class HistoryEndpoints {

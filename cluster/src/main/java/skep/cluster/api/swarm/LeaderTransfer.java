@@ -3,8 +3,6 @@ package skep.cluster.api.swarm;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import skep.client.DryRun;
-import skep.client.SwarmRequests.LeaderTransferred;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterWrites;
@@ -13,8 +11,10 @@ import skep.cluster.api.Managers;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.Lookup;
+import skep.health.GroupView;
 import skep.model.Node.ManagerStatus;
-import skep.view.GroupView;
+import skep.protocol.DryRun;
+import skep.protocol.SwarmRequests.LeaderTransferred;
 
 /// `POST /skep/transfer-leader`.
 record LeaderTransfer(ManagerAccess manager) {

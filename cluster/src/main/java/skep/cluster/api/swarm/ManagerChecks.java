@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import skep.client.ApiException.ErrorBody;
-import skep.client.RegistryRequests;
 import skep.client.SwarmStatus;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
@@ -16,6 +15,7 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ForwardLimit;
 import skep.cluster.api.PeerCalls;
 import skep.core.requests.ControlException.Kind;
+import skep.protocol.RegistryRequests;
 
 /// Tests whether each manager can run commands, which its part in the Raft group does not show. It
 /// is sent a read that needs a manager's rights and that it must forward to the leader.

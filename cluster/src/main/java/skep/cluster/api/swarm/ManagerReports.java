@@ -11,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import skep.base.Failures;
 import skep.client.ApiException.ErrorBody;
-import skep.client.ManagerReport;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
@@ -21,6 +19,8 @@ import skep.cluster.api.ForwardLimit;
 import skep.cluster.api.PeerCalls;
 import skep.cluster.api.RequestLimits;
 import skep.model.ModelJson;
+import skep.protocol.ManagerReport;
+import skep.text.Failures;
 
 /// Asks managers for their reports and keeps the last one of each. Thread-safe.
 public final class ManagerReports {

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import skep.client.ReportedProblem;
 import skep.core.deployments.RolloutJudge;
 import skep.core.store.ClusterState;
+import skep.health.ProblemKind;
 import skep.model.CanaryProgress;
 import skep.model.Deployment;
 import skep.model.Deployment.RolloutPhase;
@@ -17,7 +18,6 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.text.GoDuration;
-import skep.view.ProblemKind;
 
 /// Finds the deployments that wait and make no progress.
 final class Stalls {

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.client.ManagerReport;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.cluster.api.ApiResponse;
@@ -22,13 +21,14 @@ import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
+import skep.health.LeaderStatus;
+import skep.health.QuorumState;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
-import skep.view.GroupView;
-import skep.view.LeaderStatus;
-import skep.view.QuorumState;
+import skep.protocol.ManagerReport;
 
 /// Endpoints about the state of the manager group. They need neither a leader nor a quorum: a
 /// manager reports its own view and asks all other managers at once. With `check=1` the status

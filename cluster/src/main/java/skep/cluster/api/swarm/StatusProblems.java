@@ -6,20 +6,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ManagerReport;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.cluster.api.images.LoginChecks;
 import skep.core.orchestrator.Capacity;
 import skep.core.requests.ExpiringKeys;
+import skep.health.NodeHealth;
+import skep.health.ProblemKind;
+import skep.health.QuorumState;
+import skep.health.QuorumText;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.User;
 import skep.model.Webhook;
-import skep.view.NodeHealth;
-import skep.view.ProblemKind;
-import skep.view.QuorumState;
-import skep.view.QuorumText;
+import skep.protocol.ManagerReport;
 
 /// The part of the list of problems that only managers can see. Pure.
 final class StatusProblems {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.client.ManagerReport;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.cluster.api.swarm.ManagerReports.Reply;
@@ -19,14 +18,15 @@ import skep.core.orchestrator.MemberStops;
 import skep.core.revisions.BadReleases;
 import skep.core.scheduler.SharedHosts;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
+import skep.health.LeaderStatus;
+import skep.health.Quorum;
+import skep.health.QuorumState;
+import skep.health.QuorumText;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Webhook;
-import skep.view.GroupView;
-import skep.view.LeaderStatus;
-import skep.view.Quorum;
-import skep.view.QuorumState;
-import skep.view.QuorumText;
+import skep.protocol.ManagerReport;
 
 /// Combines one manager's view of the group with the reports of the others. Pure.
 ///

@@ -2,7 +2,6 @@ package skep.cluster.api.swarm;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import skep.client.SwarmRequests.UnlockKeyBody;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -15,6 +14,7 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.RootKey;
+import skep.protocol.SwarmRequests.UnlockKeyBody;
 
 /// Docker's `/swarm`: the swarm's settings and keys.
 public final class SwarmEndpoints {

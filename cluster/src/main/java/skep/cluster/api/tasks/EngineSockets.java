@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.client.EngineSocketTask;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
@@ -17,6 +16,7 @@ import skep.model.Service;
 import skep.model.SocketAccess;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.protocol.EngineSocketTask;
 
 /// Search for tasks with the Docker Engine's own socket. Only nodes know how a container was made,
 /// so those that run such services are asked.

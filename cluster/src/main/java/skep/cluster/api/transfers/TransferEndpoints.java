@@ -6,8 +6,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import skep.client.ApiException.ErrorBody;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ManagerAccess;
@@ -25,6 +23,8 @@ import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
 
 /// The leader grants a transfer and announces it to the nodes that take part.
 public final class TransferEndpoints {

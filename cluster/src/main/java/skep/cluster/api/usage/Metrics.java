@@ -3,9 +3,13 @@ package skep.cluster.api.usage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import skep.client.NodeUsage;
-import skep.client.NodeUsage.TaskUsage;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
+import skep.health.Problem;
+import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmReports;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.RouteCounters;
@@ -14,12 +18,8 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.OomKills;
 import skep.model.Service;
-import skep.view.GroupView;
-import skep.view.Problem;
-import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
-import skep.watch.ProblemList;
-import skep.watch.SwarmReports;
+import skep.protocol.NodeUsage;
+import skep.protocol.NodeUsage.TaskUsage;
 
 /// State and traffic of the swarm in Prometheus' text format (`GET /metrics`). It names services,
 /// tasks, nodes, ports and routes, never keys, data or environment variables.

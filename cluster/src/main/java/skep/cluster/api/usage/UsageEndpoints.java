@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.client.ApiException.ErrorBody;
-import skep.client.NodeUsage;
-import skep.client.NodeUsage.UsageReport;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ManagerAccess;
@@ -19,6 +17,8 @@ import skep.core.store.ClusterState;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeAbility;
+import skep.protocol.NodeUsage;
+import skep.protocol.NodeUsage.UsageReport;
 
 /// Resource usage of nodes and tasks, requested from the nodes for each call. Nothing is stored.
 public record UsageEndpoints(InstantSource clock) {

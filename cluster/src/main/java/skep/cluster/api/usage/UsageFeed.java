@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiException.ErrorBody;
-import skep.client.NodeUsage;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.ManagerAccess;
@@ -15,6 +14,7 @@ import skep.cluster.api.NodeRequests;
 import skep.cluster.engine.QueueFeed;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.protocol.NodeUsage;
 
 /// A stream of every node's usage samples, one {@link NodeUsage} each. An unreachable node is
 /// reported once, and asked again while the stream is read.

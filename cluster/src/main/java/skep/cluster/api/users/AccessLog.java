@@ -14,8 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import skep.client.ApiException.ErrorBody;
-import skep.client.TaskTransfers;
-import skep.client.TransferRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiVersion;
 import skep.cluster.api.Call;
@@ -28,6 +26,8 @@ import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.Limits;
 import skep.model.Task;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferRequest;
 
 /// Writes into the history what users were refused, and which tasks they entered. For the leader.
 /// Thread-safe.

@@ -3,8 +3,6 @@ package skep.cluster.api.users;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.client.MountSources;
-import skep.client.SavedLogs;
 import skep.cluster.api.Call;
 import skep.core.access.AccessRules;
 import skep.core.access.ImageScope;
@@ -27,6 +25,8 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.User;
 import skep.model.User.UserRole;
+import skep.protocol.MountSources;
+import skep.protocol.SavedLogs;
 
 /// Checks that a request of a viewer or deployer is about their own stacks. Pure.
 final class Scopes {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.client.UserRequests.LoginCheck;
+import skep.protocol.UserRequests.LoginCheck;
 
 /// Finds the settings of sshd that keep users out.
 ///

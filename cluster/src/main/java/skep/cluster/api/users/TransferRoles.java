@@ -6,11 +6,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import skep.client.MountSources;
-import skep.client.PushedImages;
-import skep.client.TaskTransfers;
-import skep.client.TransferRequest;
-import skep.client.VolumeBackups;
 import skep.cluster.api.Call;
 import skep.cluster.api.users.Scopes.ScopeQuery;
 import skep.cluster.data.copier.VolumeCopier;
@@ -26,12 +21,17 @@ import skep.core.volumes.UsedTrees;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Limits;
 import skep.model.ModelJson;
-import skep.model.ProjectMount;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.User.UserRole;
-import skep.tree.TreeExchange;
+import skep.protocol.MountSources;
+import skep.protocol.PushedImages;
+import skep.protocol.TaskTransfers;
+import skep.protocol.TransferRequest;
+import skep.protocol.VolumeBackups;
+import skep.protocol.tree.TreeExchange;
+import skep.spec.ProjectMount;
 
 /// What a deployer may open, by kind of transfer; a viewer opens none. A kind that is not listed is
 /// for administrators, and fails `RouteRolesTest`. Pure.

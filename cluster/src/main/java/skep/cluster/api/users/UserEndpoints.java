@@ -8,8 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import skep.client.UserRequests;
-import skep.client.UserRequests.LoginCheck;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -26,6 +24,8 @@ import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.User;
+import skep.protocol.UserRequests;
+import skep.protocol.UserRequests.LoginCheck;
 
 /// The routes of {@link UserRequests}.
 public record UserEndpoints(LoginAccount account, PeerCalls peers, Executor executor) {

@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.client.DryRun;
-import skep.client.StackDocument.StackChange;
-import skep.client.StackDocument.StackChanges;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreFsm;
 import skep.core.volumes.VolumeFacts;
+import skep.health.NaturalOrder;
+import skep.health.VolumeText;
 import skep.model.ModelJson;
-import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.model.Volume.HomeState;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeType;
-import skep.view.NaturalOrder;
-import skep.view.VolumeText;
+import skep.protocol.DryRun;
+import skep.protocol.StackDocument.StackChange;
+import skep.protocol.StackDocument.StackChanges;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
+import skep.protocol.model.VolumeInfo.VolumeType;
+import skep.spec.ProjectMount;
 
 /// The volumes that a change affects, as rows of dry runs and of a stack's changes.
 public final class AffectedVolumes {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.core.store.ClusterState;
-import skep.model.BackupInfo;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
+import skep.protocol.model.BackupInfo;
 
 /// The backups of each volume, also those that were made for another volume of its task.
 final class BackupView {

@@ -11,10 +11,10 @@ import skep.core.volumes.StandbyLabels;
 import skep.model.CopyLocation;
 import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
-import skep.model.StandbyInfo;
 import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
+import skep.protocol.model.StandbyInfo;
 
 /// Standby copies as clients see them.
 ///

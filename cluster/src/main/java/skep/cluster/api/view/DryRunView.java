@@ -3,7 +3,6 @@ package skep.cluster.api.view;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import skep.client.DryRun;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.core.history.ChangeRecorder;
 import skep.core.store.ClusterState;
@@ -14,6 +13,7 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume;
+import skep.protocol.DryRun;
 
 /// Text of a dry run, for people.
 public final class DryRunView {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.base.text.ClosestWord;
 import skep.core.members.ServiceCluster;
 import skep.core.requests.ControlException;
 import skep.core.store.ClusterState;
@@ -15,6 +16,7 @@ import skep.core.volumes.CopyFacts;
 import skep.core.volumes.InPlaceFiles;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeGroup;
+import skep.health.NaturalOrder;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -25,15 +27,13 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeState;
-import skep.model.VolumeInfo.VolumeType;
-import skep.model.VolumeInfoBuilder;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
+import skep.protocol.model.VolumeInfo.VolumeState;
+import skep.protocol.model.VolumeInfo.VolumeType;
+import skep.protocol.model.VolumeInfoBuilder;
 import skep.spec.DataMounts;
-import skep.text.ClosestWord;
-import skep.view.NaturalOrder;
 
 /// The volumes of one state as clients see them, without sizes. Not thread-safe.
 public final class VolumeView {

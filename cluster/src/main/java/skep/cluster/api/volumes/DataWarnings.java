@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.client.DataWarning;
-import skep.client.ImageVolumes;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ManagerAccess;
@@ -20,12 +18,14 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.TieWarnings;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
+import skep.health.BackupText;
+import skep.health.VolumeText;
 import skep.model.Service;
 import skep.model.SlotNodes;
 import skep.model.Task.TaskState;
 import skep.model.VolumeBackup;
-import skep.view.BackupText;
-import skep.view.VolumeText;
+import skep.protocol.DataWarning;
+import skep.protocol.ImageVolumes;
 
 /// Risks to a service's data that its spec does not show: leftover copies, bind mounts that a task
 /// has left behind, and volumes that only its image declares.

@@ -4,11 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import skep.base.Hashes;
 import skep.client.ApiClient;
 import skep.client.ApiException.ErrorBody;
-import skep.client.MountSources;
-import skep.client.MountSources.NodeSources;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
@@ -21,6 +18,9 @@ import skep.core.requests.ControlException;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.protocol.MountSources;
+import skep.protocol.MountSources.NodeSources;
+import skep.text.Hashes;
 
 /// `POST /skep/mount-sources`. It reveals the hosts' files, so it needs full access.
 final class MountSourceEndpoint {

@@ -8,9 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
-import skep.client.DryRun;
-import skep.client.VolumeChanges.InstallOrder;
-import skep.client.VolumeChanges.MoveOrder;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterWrites;
@@ -26,6 +23,9 @@ import skep.model.Limits;
 import skep.model.RunState;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
+import skep.protocol.DryRun;
+import skep.protocol.VolumeChanges.InstallOrder;
+import skep.protocol.VolumeChanges.MoveOrder;
 
 /// Moves, promotions and restores of volumes. A request that begins one responds with the
 /// [VolumeMove], which the client may then follow.

@@ -7,11 +7,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import skep.client.OtherSide;
-import skep.client.VolumeChanges.HomeChoice;
-import skep.client.VolumeChanges.VolumeCreation;
-import skep.client.VolumeChanges.VolumeUpdate;
-import skep.client.VolumeUsage;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -32,7 +27,12 @@ import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.NodeVolumes;
 import skep.model.Volume;
 import skep.model.Volume.VolumeSpec;
-import skep.model.VolumeInfo.CopySize;
+import skep.protocol.OtherSide;
+import skep.protocol.VolumeChanges.HomeChoice;
+import skep.protocol.VolumeChanges.VolumeCreation;
+import skep.protocol.VolumeChanges.VolumeUpdate;
+import skep.protocol.VolumeUsage;
+import skep.protocol.model.VolumeInfo.CopySize;
 
 /// The swarm's volumes, under `/skep/`. Docker's `/volumes` belongs to each node's Engine.
 public final class VolumeEndpoints {

@@ -7,8 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import skep.client.ApiException.ErrorBody;
-import skep.client.DryRun;
-import skep.client.VolumeChanges.VolumeDeleting;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ManagerAccess;
@@ -21,14 +19,16 @@ import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
+import skep.health.NodeHealth;
+import skep.health.VolumeText;
 import skep.model.Node;
 import skep.model.Volume;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeType;
-import skep.view.NodeHealth;
-import skep.view.VolumeText;
+import skep.protocol.DryRun;
+import skep.protocol.VolumeChanges.VolumeDeleting;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyInfo;
+import skep.protocol.model.VolumeInfo.CopyRole;
+import skep.protocol.model.VolumeInfo.VolumeType;
 
 /// `DELETE /skep/volumes/{name}`: deletes a volume's data on the nodes, then its record. With
 /// `node` it deletes one copy, and with `setAside=1` only if that copy may be pruned; a diverged

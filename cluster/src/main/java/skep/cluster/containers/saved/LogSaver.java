@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskStreams;
@@ -22,6 +21,7 @@ import skep.cluster.engine.TaskStreams.EngineFeed;
 import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.loop.BackgroundJob;
+import skep.text.Failures;
 
 /// Copies the logs of containers into a [LogStore], and sweeps the store each minute.
 ///

@@ -13,13 +13,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskStreams;
 import skep.cluster.engine.TaskStreams.EngineFeed;
 import skep.cluster.engine.TaskStreams.ExecEvent;
 import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.cluster.engine.TaskStreams.ExecRequest;
+import skep.text.Failures;
 
 /// The standard output of a dump command in a task. It ends cleanly only if the command wrote
 /// something and exited with 0.

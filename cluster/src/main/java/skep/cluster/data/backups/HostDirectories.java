@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
-import skep.client.VolumeChanges.VolumeCreation;
 import skep.cluster.data.copier.CopierProgram.Tool;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
+import skep.protocol.VolumeChanges.VolumeCreation;
 
 /// The host directories that a restore on a new swarm fills. One that has files may have outlived
 /// the swarm with newer data than the backup's, and is refused.

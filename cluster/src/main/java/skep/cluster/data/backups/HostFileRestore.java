@@ -5,10 +5,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.UUID;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.data.copier.CopierProgram.Tool;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
+import skep.protocol.VolumeBackups.BackupSnapshot;
 
 /// Writes a single file of the host from its snapshot. No hold stops its tasks, so this replaces
 /// only what has no data, and only while no container mounts it.

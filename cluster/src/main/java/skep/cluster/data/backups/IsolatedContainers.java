@@ -14,9 +14,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.commons.io.function.IOConsumer;
 import org.apache.commons.io.function.IORunnable;
-import skep.base.Failures;
-import skep.client.BackupCalls.ScratchModel;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.data.copier.CopierProgram.Tool;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
 import skep.cluster.data.copier.WholeCopy;
@@ -26,6 +23,9 @@ import skep.cluster.engine.ScratchContainers.ScratchExit;
 import skep.cluster.engine.ScratchContainers.ScratchMount;
 import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.model.BackupVerification.VerifyPlan;
+import skep.protocol.BackupCalls.ScratchModel;
+import skep.protocol.VolumeBackups.BackupSnapshot;
+import skep.text.Failures;
 import skep.text.GoDuration;
 
 /// Runs a service's image in a scratch container, either to check restored data with a command or

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.data.backups.Programs.ProgramSite;
 import skep.cluster.data.copier.CopierProgram;
 import skep.cluster.data.copier.CopierProgram.Tool;
@@ -12,6 +11,7 @@ import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
 import skep.cluster.data.copier.VolumeCopier.LiveFiles;
 import skep.cluster.data.copier.WholeCopy;
+import skep.protocol.VolumeBackups.BackupSnapshot;
 
 /// Lets restic read a volume in place. The copier may not mount anything, and restic follows a
 /// symbolic link only if the link is a parent of its argument. `.live` therefore links to the

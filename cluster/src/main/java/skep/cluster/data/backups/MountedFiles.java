@@ -6,11 +6,11 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import skep.client.BackupCalls.BackupOrder;
 import skep.cluster.data.copier.CopierProgram.Tool;
 import skep.cluster.data.copier.SqliteLog;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
-import skep.model.MountedPart;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.model.MountedPart;
 import skep.spec.ProjectVolume;
 
 /// Decides whether a backup has the data of the files that are mounted by themselves. It reads the

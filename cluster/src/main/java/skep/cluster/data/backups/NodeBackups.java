@@ -16,20 +16,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import skep.base.Failures;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.BackupCalls.BackupProgress;
-import skep.client.BackupCalls.RepositoryAccess;
-import skep.client.TransferGrant;
-import skep.client.TransferStream;
-import skep.client.VolumeBackups;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.ScratchContainers;
 import skep.cluster.engine.TaskStreams;
 import skep.cluster.loop.BackgroundJob;
 import skep.cluster.transfer.TransferHandler;
-import skep.model.Backup;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.BackupCalls.BackupProgress;
+import skep.protocol.BackupCalls.RepositoryAccess;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferStream;
+import skep.protocol.VolumeBackups;
+import skep.protocol.model.Backup;
+import skep.text.Failures;
 import skep.text.GoDuration;
 
 /// A node's backups: the runs that the leader orders, and the transfers of clients. Credentials are

@@ -17,10 +17,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import skep.base.Failures;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.BackupCalls.BackupProgress;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.data.backups.Programs.ProgramSite;
 import skep.cluster.data.backups.Restic.ResticSummary;
 import skep.cluster.data.copier.VolumeCopier;
@@ -29,13 +25,17 @@ import skep.cluster.data.copier.VolumeCopier.PauseExceededException;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.cluster.engine.TaskStreams;
 import skep.core.volumes.RetentionGuard;
-import skep.model.Backup;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.Volume.Marker;
 import skep.model.VolumeBackup;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.BackupCalls.BackupProgress;
+import skep.protocol.VolumeBackups.BackupSnapshot;
+import skep.protocol.model.Backup;
 import skep.spec.ProjectVolume;
+import skep.text.Failures;
 
 /// Makes backups to restic repositories.
 record RepositoryBackup(

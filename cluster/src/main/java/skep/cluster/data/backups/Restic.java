@@ -18,10 +18,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import skep.base.Backoff;
-import skep.base.Failures;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.BackupCalls.RepositoryAccess;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.data.backups.Programs.ProgramSite;
 import skep.cluster.data.copier.CopierProgram.ProgramExit;
 import skep.cluster.data.copier.CopierProgram.ProgramLimit;
@@ -29,6 +25,10 @@ import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
 import skep.model.Fields;
 import skep.model.ModelJson;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.BackupCalls.RepositoryAccess;
+import skep.protocol.VolumeBackups.BackupSnapshot;
+import skep.text.Failures;
 
 /// One restic repository, with restic 0.12 or later. Methods block; an interrupt cancels them.
 final class Restic {

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.BackupCalls.RepositoryAccess;
 import skep.cluster.data.copier.CopierProgram;
 import skep.cluster.data.copier.CopierProgram.Tool;
+import skep.protocol.BackupCalls.RepositoryAccess;
 import skep.spec.BackupOptions.SftpLocation;
 
 /// Builds restic's command lines. Credentials go into private files and the environment.

@@ -15,11 +15,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import skep.base.Failures;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.model.BackupResult;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.TransferStream;
+import skep.text.Failures;
 
 /// Pairs a restic command that the leader has ordered with the transfer of the client that asked
 /// for the command. The order and the transfer may arrive in any order. Thread-safe.
@@ -42,7 +42,7 @@ final class ResticSessions {
         runId, _ -> new Session(new SynchronousQueue<>(), new CountDownLatch(1)));
   }
 
-  /// Serves [skep.client.VolumeBackups#RESTIC].
+  /// Serves [skep.protocol.VolumeBackups#RESTIC].
   ///
   /// @param cancel cancels the run with the given id; called if this thread is interrupted
   void serve(String runId, TransferStream client, Consumer<String> cancel) throws IOException {

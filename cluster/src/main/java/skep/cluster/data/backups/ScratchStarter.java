@@ -1,20 +1,20 @@
 package skep.cluster.data.backups;
 
-import static skep.model.ContainerOption.PULL_POLICY;
+import static skep.spec.ContainerOption.PULL_POLICY;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import skep.base.Failures;
-import skep.client.BackupCalls.ScratchModel;
 import skep.cluster.agent.MountPreparer;
 import skep.cluster.engine.ScratchContainers;
 import skep.cluster.engine.ScratchContainers.ScratchContainer;
 import skep.cluster.engine.ScratchContainers.ScratchMount;
 import skep.cluster.engine.ScratchContainers.ScratchSpec;
-import skep.model.ProjectMount;
 import skep.model.TaskSpec;
+import skep.protocol.BackupCalls.ScratchModel;
+import skep.spec.ProjectMount;
+import skep.text.Failures;
 
 /// Starts a scratch container from a [ScratchModel], with the model's image, secrets, configs and
 /// read-only project files.

@@ -7,11 +7,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import skep.backup.BackupFile;
-import skep.backup.BackupSecret;
-import skep.base.Failures;
-import skep.client.BackupCalls.RepositoryAccess;
-import skep.model.Backup;
+import skep.protocol.BackupCalls.RepositoryAccess;
+import skep.protocol.backup.BackupFile;
+import skep.protocol.backup.BackupSecret;
+import skep.protocol.model.Backup;
+import skep.text.Failures;
 
 /// The swarm's state as a file of `skep swarm backup`. It is sealed although restic encrypts, so
 /// that the same code can read backup files and snapshots.

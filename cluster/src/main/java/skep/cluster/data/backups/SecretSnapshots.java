@@ -4,9 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Arrays;
-import skep.client.BackupCalls.BackupOrder;
 import skep.model.ModelJson;
-import skep.model.ProjectSecrets;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.model.ProjectSecrets;
 import skep.spec.ProjectBackup;
 
 /// Keeps a project's secrets in its repository, with a snapshot for each change. They reach restic

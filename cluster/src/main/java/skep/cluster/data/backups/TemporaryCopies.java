@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import skep.base.Failures;
 import skep.cluster.data.copier.CopyRound;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.HeldCopy;
 import skep.model.VolumeBackup.BackupSource;
+import skep.text.Failures;
 
 /// Names and deletes the copies that backups and restores make in the node's store. Thread-safe.
 final class TemporaryCopies {

@@ -9,9 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
-import skep.base.Failures;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
 import skep.cluster.engine.Engine.EngineException;
@@ -19,6 +16,9 @@ import skep.cluster.engine.ScratchContainers.ScratchMount;
 import skep.model.BackupResult;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.Limits;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.VolumeBackups.BackupSnapshot;
+import skep.text.Failures;
 
 /// Verifies the newest snapshot. The scratch space is a copy that is never committed: the copier
 /// deletes it when its lease ends, also by the daemon's death, or else at its own next start.

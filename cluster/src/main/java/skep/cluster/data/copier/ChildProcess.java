@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.cluster.data.copier.CopierProgram.ProgramExit;
 import skep.cluster.data.copier.CopierProgram.ProgramLimit;
+import skep.text.Failures;
 import skep.text.GoDuration;
 
 /// A program that the copier runs. It is ended with its descendants when its guard fails, and when

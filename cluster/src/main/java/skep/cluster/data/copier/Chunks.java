@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
-import skep.client.TransferStream;
+import skep.protocol.TransferStream;
 
 /// A byte stream inside a transfer that goes on after it: chunks with their length, then an empty
 /// one.

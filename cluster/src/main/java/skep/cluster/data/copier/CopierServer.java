@@ -18,9 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import skep.base.Failures;
 import skep.client.DaemonDialer;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.ChildProcess.Guard;
 import skep.cluster.data.copier.CopierCalls.CommitCall;
 import skep.cluster.data.copier.CopierCalls.CopierOperation;
@@ -36,6 +34,8 @@ import skep.cluster.data.copier.WatchedVolumes.WatchSettings;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.cluster.transfer.Connections;
 import skep.model.ModelJson;
+import skep.protocol.TransferStream;
+import skep.text.Failures;
 
 /// Serves the {@link CopierCalls} in the copier process. A call ends, with its programs, when its
 /// connection does.

@@ -10,11 +10,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import skep.base.Failures;
-import skep.client.TransferRequest;
 import skep.cluster.engine.EngineVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
+import skep.protocol.TransferRequest;
+import skep.text.Failures;
 
 /// What every {@link VolumeCopier} checks before it acts.
 final class CopyChecks {

@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import skep.base.Directories;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.ChildProcess.Guard;
 import skep.cluster.data.copier.CopierCalls.InstallCall;
 import skep.cluster.data.copier.CopierCalls.LocalVolume;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.model.ModelJson;
+import skep.protocol.TransferStream;
 
 /// Makes a whole copy the data of volumes. Each step is a rename, so the directories themselves say
 /// where to continue after a crash: a volume is done when the copy no longer has it.

@@ -20,9 +20,9 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.cluster.data.copier.ChildProcess.Guard;
 import skep.model.ModelJson;
+import skep.text.Failures;
 
 /// The copies on a node's disk. Thread-safe; one process at a time may write.
 ///

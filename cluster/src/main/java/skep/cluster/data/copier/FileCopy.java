@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import skep.base.Failures;
 import skep.cluster.data.copier.ChildProcess.Guard;
+import skep.text.Failures;
 
 /// Copies one file of the host, with its owner and mode, while its writers are frozen.
 ///

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
-import skep.client.TransferGrant;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.transfer.Transfers;
 import skep.model.ModelJson;
 import skep.model.Volume.Marker;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferStream;
 
 /// The copier of an engine whose volumes have no files. Only manifests travel, and they are lost
 /// when the node stops.

@@ -20,10 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.client.DaemonDialer;
-import skep.client.TransferGrant;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.CopierCalls.CommitCall;
 import skep.cluster.data.copier.CopierCalls.CopierOperation;
 import skep.cluster.data.copier.CopierCalls.CreateCall;
@@ -47,6 +44,9 @@ import skep.model.ModelJson;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.VolumeRound;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferStream;
+import skep.text.Failures;
 
 /// The daemon's half of the copier. It asks the Engine and connects to other nodes; the copier
 /// process touches the files.

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import skep.base.Directories;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.ChildProcess.Guard;
+import skep.protocol.TransferStream;
 
 /// Runs a {@link CopierProgram} for the daemon.
 final class ProgramRunner {

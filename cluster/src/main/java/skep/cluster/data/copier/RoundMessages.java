@@ -6,11 +6,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.VolumeRound;
+import skep.protocol.TransferStream;
 
 /// What the two ends of a round say. Nodes of different releases exchange these.
 ///

@@ -18,7 +18,6 @@ import org.apache.commons.io.output.ProxyOutputStream;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.DiskBudget.DiskUse;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.ChildProcess.Guard;
 import skep.cluster.data.copier.CopierCalls.ReceiveCall;
 import skep.cluster.data.copier.RoundMessages.RoundOffer;
@@ -28,6 +27,7 @@ import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.core.volumes.RoundRules;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Storage;
+import skep.protocol.TransferStream;
 
 /// The target's end of one round. It trusts nothing that the sender says.
 final class RoundReceiver {

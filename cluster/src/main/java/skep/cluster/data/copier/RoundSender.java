@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import skep.base.AtomicFile;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.ChildProcess.Guard;
 import skep.cluster.data.copier.CopierCalls.LocalVolume;
 import skep.cluster.data.copier.CopierCalls.SendCall;
@@ -29,6 +28,7 @@ import skep.cluster.data.copier.VolumeCopier.PauseExceededException;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.model.ModelJson;
 import skep.model.VolumeRound;
+import skep.protocol.TransferStream;
 import skep.text.GoDuration;
 
 /// The source's end of one round.

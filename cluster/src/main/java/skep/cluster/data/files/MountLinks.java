@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import skep.core.volumes.SubpathBinds;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.Utf8Paths;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.Utf8Paths;
 
 /// The Engine follows a symbolic link in the source of a bind mount on the host. These checks keep
 /// such links from leading out of a project's files.

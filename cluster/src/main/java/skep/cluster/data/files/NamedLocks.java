@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashSet;
 import java.util.Set;
-import skep.base.Failures;
+import skep.text.Failures;
 
 /// One lock for each name.
 final class NamedLocks {

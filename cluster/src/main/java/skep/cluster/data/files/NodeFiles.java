@@ -24,9 +24,6 @@ import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.stream.Collectors;
 import skep.base.DiskBudget;
-import skep.base.Failures;
-import skep.client.TransferGrant;
-import skep.client.TransferStream;
 import skep.cluster.agent.MountPreparer;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineMounts;
@@ -40,15 +37,18 @@ import skep.core.volumes.TypedMount.ProjectVolumeMount;
 import skep.core.volumes.TypedMount.TreeBind;
 import skep.core.volumes.UsedTrees;
 import skep.model.ContainerSpec.Mount;
-import skep.model.ProjectMount;
-import skep.model.ProjectMount.Content;
 import skep.model.Task;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferStream;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.TreeEntry;
+import skep.protocol.tree.SyncReport;
+import skep.protocol.tree.TreeExchange;
 import skep.spec.DataMounts;
+import skep.spec.ProjectMount;
+import skep.spec.ProjectMount.Content;
 import skep.spec.SelinuxRelabel;
-import skep.tree.FileTree;
-import skep.tree.FileTree.TreeEntry;
-import skep.tree.SyncReport;
-import skep.tree.TreeExchange;
+import skep.text.Failures;
 
 /// The project files of one node: provides them to its tasks, and removes them when unused.
 /// Thread-safe.

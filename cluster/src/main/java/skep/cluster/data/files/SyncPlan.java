@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
 
 /// The three-way comparison of what a volume received (the base), what it is to receive, and what
 /// it has. A path is replaced or deleted only while it still has the base's content.

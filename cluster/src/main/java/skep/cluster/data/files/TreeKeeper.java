@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.transfer.Transfers;
 import skep.core.store.ClusterState;
 import skep.core.volumes.UsedTrees;
 import skep.core.volumes.VolumeFacts;
 import skep.model.Node;
-import skep.tree.FileTree;
-import skep.tree.TreeExchange;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.TreeExchange;
 
 /// Moves trees between nodes. Every manager holds all trees in use and gets missing ones from the
 /// other managers; a worker gets those of its tasks from the leader. Methods block.

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
+import skep.protocol.tree.FileTree.TreeEntry;
 import skep.text.ByteSize;
-import skep.tree.FileTree.TreeEntry;
 
 /// The disk space of a {@link TreeStore} or of a volume. No write exceeds the {@link DiskBudget}. A
 /// store shares its disk with the Raft log, so stored files take at most half of it. Thread-safe.

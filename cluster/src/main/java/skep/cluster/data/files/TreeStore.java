@@ -35,13 +35,13 @@ import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.DiskBudget;
-import skep.base.Failures;
 import skep.cluster.seal.DataKeys;
 import skep.cluster.seal.SealKey;
 import skep.cluster.seal.SealKey.SealException;
-import skep.model.ProjectMount;
-import skep.tree.FileTree;
-import skep.tree.TreeExchange;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.TreeExchange;
+import skep.spec.ProjectMount;
+import skep.text.Failures;
 
 /// The trees that a node holds. Manifests and blobs are encrypted with the node's data key, like
 /// the Raft log; versions of a tree share their blobs. A damaged file is deleted when it is read,

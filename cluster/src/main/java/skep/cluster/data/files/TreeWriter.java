@@ -11,11 +11,11 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import skep.base.AtomicFile;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
-import skep.tree.TreeExchange.BlobSource;
-import skep.tree.Utf8Paths;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
+import skep.protocol.tree.TreeExchange.BlobSource;
+import skep.protocol.tree.Utf8Paths;
 
 /// Creates the files of a tree, in a place that no container can reach yet.
 ///

@@ -22,10 +22,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
-import skep.tree.Utf8Paths;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
+import skep.protocol.tree.Utf8Paths;
 
 /// A directory that running containers write. Every access walks down from the root by file
 /// descriptors and follows no link, so a container cannot redirect it to the host's files.

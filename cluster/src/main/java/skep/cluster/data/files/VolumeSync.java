@@ -19,10 +19,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
-import skep.tree.SyncReport;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
+import skep.protocol.tree.SyncReport;
 
 /// Brings project files into one volume. Each method can be repeated after a crash; the caller runs
 /// one at a time.

@@ -25,14 +25,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import skep.base.Failures;
 import skep.client.ApiPath;
-import skep.client.TaskTransfers.PathStat;
 import skep.cluster.engine.ContainerAccess;
 import skep.cluster.engine.ContainerAccess.NamespaceDialer;
 import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.model.Fields;
 import skep.model.ModelJson;
+import skep.protocol.TaskTransfers.PathStat;
+import skep.text.Failures;
 
 /// Output, ports and files of containers on a Docker Engine.
 record DockerAccess(DockerStreams streams, HeldOutputs outputs, DockerUses uses)

@@ -17,10 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineData;
 import skep.model.Fields;
+import skep.text.Failures;
 
 /// The files of a Docker Engine's volumes.
 record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth health)

@@ -14,11 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.base.Inodes;
-import skep.client.NodeDisks;
-import skep.client.NodeDisks.DiskSpace;
-import skep.client.NodeDisks.EngineUsage;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineDisks;
 import skep.model.Fields;
@@ -26,6 +22,10 @@ import skep.model.Limits;
 import skep.model.NodeDescription;
 import skep.model.ResourceUse;
 import skep.model.ResourceUse.ResourceKind;
+import skep.protocol.NodeDisks;
+import skep.protocol.NodeDisks.DiskSpace;
+import skep.protocol.NodeDisks.EngineUsage;
+import skep.text.Failures;
 
 /// The disks of a Docker Engine on this host.
 final class DockerDisks implements EngineDisks {

@@ -56,7 +56,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.TaskProbe;
 import skep.model.TaskSpec.LogDriver;
-import skep.template.TaskTemplate;
+import skep.spec.template.TaskTemplate;
 import skep.text.ImageName;
 
 /// A Docker Engine, reached over its socket. Each call blocks a virtual thread of its own.

@@ -8,8 +8,8 @@ import io.avaje.jsonb.Jsonb;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
+import skep.text.Failures;
 
 /// Converts docker-java's exceptions to those of the port.
 final class DockerErrors {

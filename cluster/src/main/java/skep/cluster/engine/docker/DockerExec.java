@@ -21,7 +21,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.client.HttpReader;
 import skep.cluster.engine.Engine.EngineException;
@@ -30,6 +29,7 @@ import skep.cluster.engine.TaskStreams.EngineFeed;
 import skep.cluster.engine.TaskStreams.ExecEvent;
 import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.model.Fields;
+import skep.text.Failures;
 
 /// A command in a container, or the container's own process, over a connection of its own.
 final class DockerExec implements ExecProcess {

@@ -26,19 +26,19 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import skep.base.Failures;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages.ImageSupply;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.images.HostPins;
 import skep.core.images.RegistryLogins;
 import skep.core.orchestrator.ContainerLabels;
-import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.Fields;
 import skep.model.Task;
 import skep.model.TaskImage;
+import skep.protocol.RegistryRequests.RegistryResponse;
+import skep.spec.ContainerOption;
+import skep.text.Failures;
 import skep.text.ImageName;
 
 /// The images of tasks. One that is named by a digest is pulled only if it is absent, whatever the

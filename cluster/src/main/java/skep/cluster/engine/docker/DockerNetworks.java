@@ -24,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.PlainContainer;
@@ -38,6 +37,7 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.NetworkTarget;
+import skep.text.Failures;
 
 /// The swarms' bridge networks on a Docker Engine, and the containers' places in them.
 final class DockerNetworks {

@@ -8,11 +8,11 @@ import java.util.function.Function;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.client.UnreachableException;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.EngineRegistries;
 import skep.model.Limits;
+import skep.protocol.RegistryRequests.RegistryResponse;
 
 /// Asks registries through a Docker Engine, with its proxies and CAs.
 record DockerRegistries(EngineDialer dialer) implements EngineRegistries {

@@ -36,7 +36,7 @@ import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.cluster.engine.TaskStreams.ExecRequest;
 import skep.model.Fields;
 import skep.model.Task;
-import skep.template.TaskTemplate;
+import skep.spec.template.TaskTemplate;
 
 /// Scratch containers on a Docker Engine. A scratch container gets only the settings of its task
 /// that this class explicitly copies.

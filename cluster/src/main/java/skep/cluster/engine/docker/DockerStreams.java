@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.client.HttpReader;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskStreams;
@@ -31,6 +30,7 @@ import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.core.orchestrator.EarlyChecks;
 import skep.model.SocketAccess;
+import skep.text.Failures;
 
 /// Logs, commands and usage of one engine's containers. Calls block on virtual threads.
 ///

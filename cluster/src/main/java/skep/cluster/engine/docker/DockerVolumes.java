@@ -24,9 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import skep.base.Hashes;
-import skep.client.ImageVolumes;
-import skep.client.VolumeUsage;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.docker.MarkerFiles.StoredMarker;
@@ -37,6 +34,9 @@ import skep.model.Volume;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeRound;
+import skep.protocol.ImageVolumes;
+import skep.protocol.VolumeUsage;
+import skep.text.Hashes;
 
 /// The volumes of a Docker Engine.
 final class DockerVolumes implements EngineVolumes, AutoCloseable {

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import skep.base.Failures;
-import skep.client.TaskTransfers;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.docker.DockerExec.ExecConnection;
 import skep.model.ContainerSpec;
+import skep.protocol.TaskTransfers;
+import skep.text.Failures;
 
 /// Connections to the output of containers, opened before their start and kept for `skep run`. The
 /// log is no substitute: it replaces bytes that are not UTF-8, and rotates. Thread-safe.

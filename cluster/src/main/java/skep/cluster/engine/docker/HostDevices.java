@@ -8,8 +8,8 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.TreeSet;
-import skep.model.DevicePaths;
-import skep.tree.Utf8Paths;
+import skep.protocol.tree.Utf8Paths;
+import skep.spec.DevicePaths;
 
 /// Lists the host's devices for the node's description.
 final class HostDevices {

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.client.MountSources.HostPath;
-import skep.tree.Utf8Paths;
+import skep.protocol.MountSources.HostPath;
+import skep.protocol.tree.Utf8Paths;
 
 /// Checks paths on the Engine's host.
 record HostPaths(DockerClient client) {

@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.Volume.Marker;
 import skep.model.VolumeRound;
+import skep.text.Failures;
 
 /// Markers as files: `DATA_ROOT/volumes/NAME/skep.json`, beside the directory `_data` that
 /// containers see. Docker deletes the file with the volume.

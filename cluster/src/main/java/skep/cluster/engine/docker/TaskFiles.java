@@ -14,12 +14,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
 import skep.model.ContainerSpec.Mount;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
+import skep.text.Failures;
 
 /// Secrets and configs of this node's tasks: files on a tmpfs, which containers mount read-only.
 /// Each task has a directory, which exists as long as the task's container: without it Docker could

@@ -20,7 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import skep.client.VolumeUsage;
+import skep.protocol.VolumeUsage;
 
 /// Measures size and last change of volumes on request. Thread-safe.
 final class VolumeSizes implements AutoCloseable {

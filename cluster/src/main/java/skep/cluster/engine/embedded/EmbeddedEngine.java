@@ -30,7 +30,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import skep.base.Failures;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.EngineListener;
@@ -63,6 +62,7 @@ import skep.model.NodeDescriptionBuilder;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PushedImage;
 import skep.model.Task;
+import skep.text.Failures;
 
 /// An engine without Docker: each task is a small HTTP server on a free port of 127.0.0.1 that
 /// answers with its name. An image whose name contains `missing` or `nosuch` cannot be pulled; one

@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.io.FileUtils;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.cluster.engine.EngineImages;
-import skep.oci.ArchiveWriter;
-import skep.oci.ImageConfig;
-import skep.oci.LayerExchange;
+import skep.protocol.oci.ArchiveWriter;
+import skep.protocol.oci.ImageConfig;
+import skep.protocol.oci.LayerExchange;
+import skep.text.Failures;
 import skep.text.JsonText;
 import skep.text.Sha256;
 

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.overlay.OverlayNames;
@@ -24,6 +23,7 @@ import skep.core.overlay.table.OverlayTable.OverlayNetwork;
 import skep.core.overlay.table.OverlayTable.OverlayTask;
 import skep.model.NodeDescription;
 import skep.model.Task;
+import skep.text.Failures;
 
 /// Overlay networks of simulated containers. There are no packets: a name is looked up in the
 /// node's table, and a request goes to the HTTP server of the task that the address leads to.

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
-import skep.client.Probe;
-import skep.client.Probe.Result;
 import skep.core.firewall.ForwardPolicy;
 import skep.core.firewall.Masquerading;
+import skep.protocol.Probe;
+import skep.protocol.Probe.Result;
 
 /// Checks that containers have a way out, from the kernel's rules at the time of its creation: skep
 /// contacts no outside host to find out. Docker does not restore rules that were flushed.

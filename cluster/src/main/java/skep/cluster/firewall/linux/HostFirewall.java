@@ -11,13 +11,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import skep.base.Failures;
 import skep.core.firewall.FirewallState;
 import skep.core.firewall.Needs;
 import skep.core.firewall.PortRange;
 import skep.core.firewall.Ruleset;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Node;
+import skep.text.Failures;
 
 /// Reads the host's firewall every few seconds and, with the operator's consent, makes skep's rules
 /// in it match what the node needs. It has a thread of its own, since a change takes seconds. The

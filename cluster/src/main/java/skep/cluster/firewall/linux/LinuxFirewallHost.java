@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.core.firewall.Firewalld;
 import skep.core.firewall.PortRange;
@@ -24,6 +23,7 @@ import skep.core.firewall.Ruleset;
 import skep.core.firewall.Ufw;
 import skep.core.overlay.plan.Tunnel;
 import skep.model.IpRange;
+import skep.text.Failures;
 
 /// The files and programs of ufw and firewalld. Both are slow Python programs, so neither is
 /// started while nothing changes.

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
+import skep.text.Failures;
 
 /// The parts of this node's firewall and routing that the data path changes, through programs that
 /// every Docker host has. One thread at a time.

@@ -9,7 +9,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
@@ -20,13 +19,14 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.WebAuthority;
-import skep.view.GroupView;
+import skep.text.Failures;
 
 /// The leader's part that gets certificates for HTTPS routes and renews them. {@link
 /// CertificateReconciler} decides; a {@link CertificateWorker} does it, and the result goes into

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
@@ -21,9 +20,10 @@ import skep.cluster.manager.jobs.GroupMembership.MembershipPlan.Step;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
-import skep.view.GroupView;
+import skep.text.Failures;
 
 /// Keeps the members of the manager group in line with the nodes that should be managers, one
 /// change at a time. Level-triggered, so a new leader continues where the old one stopped. {@link

@@ -16,13 +16,13 @@ import skep.core.notices.NoticeReconciler.TroubleChange;
 import skep.core.requests.ControlRequest;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
+import skep.health.Problem;
+import skep.health.ServiceHealth;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmReports;
 import skep.model.Certificate;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
-import skep.view.Problem;
-import skep.view.ServiceHealth;
-import skep.watch.ProblemList;
-import skep.watch.SwarmReports;
 
 /// The leader's part that sends notices to the swarm's webhook. {@link NoticeReconciler} decides
 /// which; they are in the log before they are sent, and leave it when they have arrived. So each

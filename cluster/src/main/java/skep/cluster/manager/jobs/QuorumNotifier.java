@@ -7,11 +7,11 @@ import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.Store;
 import skep.cluster.manager.jobs.Notifier.NoticeSender;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
+import skep.health.LeaderStatus;
 import skep.model.Cluster;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
-import skep.view.GroupView;
-import skep.view.LeaderStatus;
 
 /// Tells the swarm's webhook that the quorum is lost, and that it is back. Without a quorum there
 /// is neither a leader nor a log to write to, so a manager that is left sends these notices by

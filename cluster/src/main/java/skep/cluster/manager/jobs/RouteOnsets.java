@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.RouteInfo;
 import skep.core.notices.NoticeReconciler.TroubleChange;
-import skep.view.Problem;
+import skep.health.Problem;
 
 /// Counts the time towards a route's notice from the start of its errors, which a new leader learns
 /// from the nodes.

@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
@@ -21,10 +20,11 @@ import skep.core.store.ClusterState;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
 import skep.core.urls.UrlPacer.UrlProbe;
+import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.ClusterObject;
-import skep.view.GroupView;
+import skep.text.Failures;
 
 /// The leader's part that watches open releases. It sends the requests that a [ReleaseWatch] asks
 /// for, and stores its decisions. Afterwards it asks the [DownUrls] until they respond well. Runs

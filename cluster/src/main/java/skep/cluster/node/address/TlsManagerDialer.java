@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import skep.base.Failures;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.manager.jobs.GroupMembership.ManagerDialer;
@@ -15,6 +14,7 @@ import skep.ingress.pem.CaException;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
+import skep.text.Failures;
 
 /// Dials both ports of a manager as the others will: TCP, then mutual TLS, then who answered. Each
 /// dial has a thread of its own.

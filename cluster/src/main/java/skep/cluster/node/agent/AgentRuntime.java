@@ -39,10 +39,10 @@ import skep.cluster.stats.node.NodeRecorder;
 import skep.cluster.stats.node.NodeRecorder.RecorderSources;
 import skep.cluster.transfer.Transfers;
 import skep.cluster.transport.WebSocketConnector;
-import skep.model.Backup;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription.TlsInfo;
+import skep.protocol.model.Backup;
+import skep.protocol.model.Epoch;
 
 /// A running agent with its loop, its sessions and its engine.
 public final class AgentRuntime implements AutoCloseable {

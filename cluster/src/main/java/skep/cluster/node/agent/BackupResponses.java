@@ -1,13 +1,13 @@
 package skep.cluster.node.agent;
 
-import skep.client.BackupCalls;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.BackupCalls.RepositoryAccess;
-import skep.client.VolumeBackups.RepositoryTicket;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.data.backups.NodeBackups;
 import skep.cluster.session.AgentMessage;
 import skep.model.ModelJson;
+import skep.protocol.BackupCalls;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.BackupCalls.RepositoryAccess;
+import skep.protocol.VolumeBackups.RepositoryTicket;
 
 /// Responds to the leader's calls about backups.
 final class BackupResponses {

@@ -5,10 +5,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.client.ApiException;
-import skep.client.PushedImages;
-import skep.client.PushedImages.ImageSources;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.NodeRequests;
@@ -16,9 +12,13 @@ import skep.cluster.api.server.SwarmApi;
 import skep.cluster.delivery.NodeImages.ImageLeader;
 import skep.cluster.transfer.Transfers;
 import skep.core.requests.ControlException.Kind;
-import skep.model.ImageSync.ImageOrders;
-import skep.model.ImageSync.ImageReport;
 import skep.model.ModelJson;
+import skep.protocol.PushedImages;
+import skep.protocol.PushedImages.ImageSources;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
+import skep.protocol.model.ImageSync.ImageOrders;
+import skep.protocol.model.ImageSync.ImageReport;
 
 /// This node's own requests to the leader. They block, and throw {@link ApiException}.
 record LeaderCalls(SwarmApi api) implements Transfers.Grants, ImageLeader {

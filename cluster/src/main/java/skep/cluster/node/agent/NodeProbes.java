@@ -4,11 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import skep.client.Probe;
-import skep.client.Probe.Result;
-import skep.client.ProbeReport;
-import skep.client.ProbeReport.ActiveFirewall;
-import skep.client.TcpProbe;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.data.copier.NodeCopier;
 import skep.cluster.firewall.linux.EgressProbe;
@@ -17,6 +12,11 @@ import skep.cluster.overlay.linux.OverlayProbes;
 import skep.core.firewall.FirewallState;
 import skep.core.firewall.Ruleset;
 import skep.model.ModelJson;
+import skep.protocol.Probe;
+import skep.protocol.Probe.Result;
+import skep.protocol.ProbeReport;
+import skep.protocol.ProbeReport.ActiveFirewall;
+import skep.protocol.TcpProbe;
 
 /// Runs the probes that the leader asks of this node. Blocks for some seconds.
 final class NodeProbes {

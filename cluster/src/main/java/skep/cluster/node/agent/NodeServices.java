@@ -8,12 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import skep.client.BackupCalls;
-import skep.client.MountSources;
-import skep.client.NodeDisks;
-import skep.client.PushedImages;
-import skep.client.RegistryRequests;
-import skep.client.TransferGrant;
 import skep.cluster.agent.Agent;
 import skep.cluster.agent.CopyWorker;
 import skep.cluster.agent.LogKeeper;
@@ -45,7 +39,13 @@ import skep.cluster.node.agent.AgentRuntime.Means;
 import skep.cluster.overlay.linux.NetworkNamespace;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.transfer.Transfers;
-import skep.model.Backup;
+import skep.protocol.BackupCalls;
+import skep.protocol.MountSources;
+import skep.protocol.NodeDisks;
+import skep.protocol.PushedImages;
+import skep.protocol.RegistryRequests;
+import skep.protocol.TransferGrant;
+import skep.protocol.model.Backup;
 
 /// What a node does beside running tasks: it keeps project files, images, copies of volumes,
 /// backups and logs, and answers the leader's calls about them. It opens no connection to another

@@ -3,8 +3,6 @@ package skep.cluster.node.agent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.UnaryOperator;
-import skep.base.Failures;
-import skep.client.TransferGrant;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.ca.SwarmTls;
@@ -14,6 +12,8 @@ import skep.cluster.session.AgentMessage;
 import skep.cluster.transfer.TransferDialer;
 import skep.cluster.transfer.Transfers;
 import skep.model.ModelJson;
+import skep.protocol.TransferGrant;
+import skep.text.Failures;
 
 /// Connects a node's {@link Transfers} with the leader.
 final class NodeTransfers {

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import skep.base.Failures;
 import skep.cluster.api.Admission.Standing;
 import skep.cluster.api.SwarmTexts;
 import skep.cluster.api.http.JoinClient;
@@ -23,7 +22,8 @@ import skep.cluster.node.address.ClockDifference;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.cluster.session.SessionLink.SessionHandler;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// Dials managers, and finds out why when one does not want this node's certificate or shows one
 /// that this node does not believe: the node was removed, its certificate has expired, or a clock

@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import skep.base.Failures;
 import skep.base.ProgressWait;
-import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.ca.JoinToken;
 import skep.cluster.ca.NodeIdentity;
@@ -49,6 +47,8 @@ import skep.model.Node.NodeStatus;
 import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.RootKey;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.text.Failures;
 
 /// First state of a new swarm, before any of it is running: root, first certificate, tokens, first
 /// log entry.

@@ -13,9 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.base.ProgressWait;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.api.Admission.JoinAsk;
 import skep.cluster.api.Admission.JoinResponse;
 import skep.cluster.api.Admission.Standing;
@@ -32,9 +30,11 @@ import skep.cluster.node.state.SavedNode;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.ingress.pem.CaException;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node.NodeRole;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// A host's way into a swarm: the manager's root is fetched and held to the token before anything
 /// secret is sent; then the token and a certificate request go over a connection that trusts that

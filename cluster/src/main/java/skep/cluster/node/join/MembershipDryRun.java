@@ -1,14 +1,14 @@
 package skep.cluster.node.join;
 
 import java.util.List;
-import skep.client.DryRun;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.ca.JoinToken;
 import skep.cluster.node.address.Addresses;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.ingress.pem.CaException;
+import skep.protocol.DryRun;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
 
 /// What a node would do to enter or leave a swarm, checked as far as that can be done without doing
 /// it: no manager is asked, so a token may still be refused.

@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import skep.client.ManagerReport.PeerReport;
-import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.http.GroupClient;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.ca.PeerIdentity;
@@ -22,12 +20,14 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.requests.NewEpoch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreFsm;
-import skep.model.Backup;
-import skep.model.Epoch;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.SwarmRequests.RestoreRequest;
+import skep.protocol.model.Backup;
+import skep.protocol.model.Epoch;
 
 /// A host that is to become the only manager of a swarm that is gone, before any of it runs: a new
 /// node of the old swarm, with a certificate of the old root.

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import skep.base.Hashes;
 import skep.cluster.api.Greeting;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.loop.EventLoop;
@@ -19,10 +18,11 @@ import skep.core.dispatch.EpochRule.Sighting;
 import skep.core.history.OldSideWrites;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
-import skep.model.Epoch;
 import skep.model.KeptWrites;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
+import skep.protocol.model.Epoch;
+import skep.text.Hashes;
 
 /// Looks for managers of other epochs, and does what [EpochRule] decides. On the recovered side, it
 /// stores what the old side reports. Thread-safe.

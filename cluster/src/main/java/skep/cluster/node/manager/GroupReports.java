@@ -9,8 +9,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import skep.base.Failures;
-import skep.client.ManagerReport.PeerReport;
 import skep.cluster.api.Greeting;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.ManagerAccess.GroupReporter;
@@ -20,10 +18,12 @@ import skep.cluster.ca.SwarmTls;
 import skep.cluster.raft.LogStorage.LogEnd;
 import skep.cluster.raft.RaftGroup;
 import skep.core.dispatch.EpochRule.Sighting;
-import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.model.Epoch;
+import skep.text.Failures;
 
 /// Serves this manager's report to the other managers, and fetches theirs. It also sends the
 /// greetings of the [EpochWatch].

@@ -28,8 +28,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import skep.base.ProgressWait;
-import skep.client.ManagerReport.HeardNodes;
-import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
 import skep.cluster.api.EventLog;
@@ -81,14 +79,16 @@ import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.LeaveRules;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.model.Cluster.JoinTokens;
-import skep.model.Epoch;
 import skep.model.HistoryEntry.Author;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.RootKey;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport.HeardNodes;
+import skep.protocol.NetworkProblem;
+import skep.protocol.model.Epoch;
 
 /// A running manager: its part in the raft group, the leader's loops (idle unless it leads), and
 /// the swarm port.

@@ -11,9 +11,9 @@ import java.util.function.UnaryOperator;
 import skep.cluster.loop.EventLoop;
 import skep.core.requests.ControlRequest.RecordQuorumLoss;
 import skep.core.store.ClusterState;
-import skep.view.GroupView;
-import skep.view.QuorumState;
-import skep.view.QuorumText;
+import skep.health.GroupView;
+import skep.health.QuorumState;
+import skep.health.QuorumText;
 
 /// Polls the manager group: tracks what this manager knows and how old that is, reports in the log
 /// when the group's state changes, and records a lost quorum in the history. Runs on the manager's

@@ -8,16 +8,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import skep.client.ManagerReport.PeerReport;
-import skep.client.ManagerReport.Survey;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.model.Cluster;
-import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
-import skep.view.GroupView;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.ManagerReport.Survey;
+import skep.protocol.model.Epoch;
 
 /// The guard of every recovery: asks all managers who they are and what they know, and refuses
 /// while they have a majority.

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import skep.base.Hashes;
 import skep.cluster.api.Admission;
 import skep.cluster.api.Greeting;
 import skep.cluster.api.http.JoinClient;
@@ -33,7 +32,6 @@ import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.ingress.pem.CaException;
 import skep.model.Cluster;
-import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -45,6 +43,8 @@ import skep.model.Node.NodeStatus;
 import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.RootKey;
+import skep.protocol.model.Epoch;
+import skep.text.Hashes;
 
 /// The door of the swarm: checks tokens, signs certificates, writes the new node's row. The leader
 /// decides; another manager hands the request on to it.

@@ -11,8 +11,8 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
-import skep.model.Backup;
 import skep.model.Node;
+import skep.protocol.model.Backup;
 
 /// Puts a state of the swarm into a backup. A state is immutable, so it is whole at one revision
 /// whatever goes on meanwhile.

@@ -21,10 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
-import skep.client.UserRequests.LoginCheck;
 import skep.cluster.api.NodeControl;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.http.UnixApiServer;
@@ -33,6 +31,8 @@ import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.loop.BackgroundJob;
 import skep.cluster.node.state.NodeSettings;
 import skep.model.User;
+import skep.protocol.UserRequests.LoginCheck;
+import skep.text.Failures;
 
 /// Keeps the host's account for users: a manager creates it with the first user and writes the keys
 /// into it, a worker has no keys, and a host that leaves its swarm removes it. The account owns no

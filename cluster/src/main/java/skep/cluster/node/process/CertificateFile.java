@@ -13,10 +13,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.cluster.seal.DataKeys;
 import skep.model.Certificate;
 import skep.model.ModelJson;
+import skep.text.Failures;
 
 /// The web certificates and keys that this node serves, sealed by the node's data key. It is a copy
 /// of what the managers know.

@@ -33,13 +33,13 @@ import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.base.Closeables;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.base.Subprocess;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 import skep.cluster.data.copier.CopierServer;
 import skep.cluster.node.state.NodeSettings;
 import skep.ingress.log.DaemonLog;
+import skep.text.Failures;
 
 /// The process of the {@link CopierServer}, `skep __copier DIRECTORY INSTANCE`. It is started for
 /// the first call: as a transient unit if the daemon is a systemd service, otherwise as a child. It

@@ -16,7 +16,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import skep.base.AtomicFile;
 import skep.base.Directories;
-import skep.base.Failures;
 import skep.ingress.RequestLog.Unseen;
 import skep.ingress.control.ProxyConnection;
 import skep.ingress.control.ProxyFiles;
@@ -25,6 +24,7 @@ import skep.ingress.control.ProxyRequest.RequestLogQuery;
 import skep.ingress.linux.ListenerOffer;
 import skep.ingress.linux.ListeningSockets;
 import skep.model.ModelJson;
+import skep.text.Failures;
 
 /// This node's proxy process as the daemon sees it: finds the one that runs, starts one of this
 /// build, and drains the others. Thread-safe.

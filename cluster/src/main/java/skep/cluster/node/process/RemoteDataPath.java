@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import skep.base.Failures;
 import skep.client.RouteInfo.RequestsOfNode;
 import skep.cluster.loop.EventLoop;
 import skep.ingress.DataPath;
@@ -19,6 +18,7 @@ import skep.ingress.control.ProxyResponse;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
+import skep.text.Failures;
 
 /// The data path in the proxy process, which runs while the table is not empty. Counters are those
 /// of its last response, and any thread may read them; all other methods run on the loop.

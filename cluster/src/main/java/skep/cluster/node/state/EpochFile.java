@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import skep.base.AtomicFile;
-import skep.model.Epoch;
 import skep.model.ModelJson;
+import skep.protocol.model.Epoch;
 
 /// The newest epoch of the swarm this node has seen: `epoch.json` in the state directory. It only
 /// ever grows, whatever the manager's log beside it says. Missing: the first. Thread-safe.

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.base.AtomicFile;
-import skep.base.Failures;
+import skep.text.Failures;
 
 /// The nodes that were shut out of the swarm, as last reported to this node; checked in each
 /// handshake, so it answers from memory. On disk too: a manager that was removed must not be

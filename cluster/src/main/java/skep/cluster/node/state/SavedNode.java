@@ -12,12 +12,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
-import skep.base.Failures;
 import skep.cluster.api.Admission.JoinResponse;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
 import skep.model.Fields;
 import skep.model.ModelJson;
+import skep.text.Failures;
 
 /// Notes that a node of a swarm needs to start again, beside its certificate: `node.json` in the
 /// state directory. Holds no secret.

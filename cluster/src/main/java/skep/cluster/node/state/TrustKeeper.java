@@ -10,7 +10,6 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.seal.KeyFile;
@@ -18,6 +17,7 @@ import skep.cluster.seal.UnlockKey;
 import skep.cluster.session.AgentMessage;
 import skep.model.Node.NodeRole;
 import skep.model.RootKey;
+import skep.text.Failures;
 
 /// Makes what this node keeps on disk follow what the swarm wants: who is shut out, and, on
 /// managers, with which key the disk is locked. What has to take effect at once does; the disk

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
+import skep.text.Failures;
 
 /// Runs the host's network programs and waits for engine calls, on behalf of [OverlayBuilder] and
 /// the classes that set up tunnels and firewall rules.

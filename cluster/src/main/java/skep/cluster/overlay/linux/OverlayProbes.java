@@ -16,9 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import skep.base.Failures;
-import skep.client.Probe;
-import skep.client.Probe.Result;
+import skep.protocol.Probe;
+import skep.protocol.Probe.Result;
+import skep.text.Failures;
 
 /// Tests overlay networks from this node's own address in them, so no container is needed. Methods
 /// block for some seconds.

@@ -24,9 +24,9 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import skep.base.Closeables;
-import skep.base.Failures;
 import skep.cluster.overlay.linux.NameServer.Decision;
 import skep.core.overlay.table.OverlayTable;
+import skep.text.Failures;
 
 /// DNS server of this node: answers on port 53 of the node's own address in each network, over UDP
 /// and TCP. It uses the last table, with or without managers.

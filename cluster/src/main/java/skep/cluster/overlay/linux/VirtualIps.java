@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import skep.base.DepartedTasks;
-import skep.base.Failures;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
 import skep.core.overlay.table.OverlayTable;
+import skep.text.Failures;
 
 /// Virtual addresses of services on this node: rules and routes in the node's network namespace,
 /// which stay when the daemon ends. Not thread-safe.

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.NodeDisks.DiskSpace;
 import skep.cluster.agent.TaskTally.TalliedTask;
 import skep.cluster.agent.TaskTally.TallyReading;
 import skep.cluster.containers.UsageSampler.HostLoad;
@@ -25,6 +24,7 @@ import skep.cluster.stats.StatsFrame;
 import skep.cluster.stats.StatsRow;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.model.RouteSpec.Match;
+import skep.protocol.NodeDisks.DiskSpace;
 
 /// Turns readings of a node's counters into the frame of a minute. The first reading of each source
 /// is only the base for the next: containers and the proxy outlive a daemon. Not thread-safe.

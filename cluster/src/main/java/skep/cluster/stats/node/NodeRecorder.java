@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import skep.base.Failures;
 import skep.cluster.agent.Ingress;
 import skep.cluster.agent.TaskTally.TallyReading;
 import skep.cluster.containers.UsageSampler.HostLoad;
@@ -22,6 +21,7 @@ import skep.cluster.loop.BackgroundJob;
 import skep.cluster.stats.StatsFrame;
 import skep.cluster.stats.StatsTicker;
 import skep.model.RouteSpec.Match;
+import skep.text.Failures;
 
 /// Reads a node's counters four times a minute, on a thread of its own, and hands each minute's
 /// frame to a [FrameSender].

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
-import skep.client.LogLine;
 import skep.cluster.Programs;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.SampleSwarm;
 import skep.core.requests.ControlRequest;
 import skep.model.ModelJson;
+import skep.protocol.LogLine;
 
 /// Docker's own command line against skep's API. Skipped where there is no `docker` program.
 class DockerCliTest {

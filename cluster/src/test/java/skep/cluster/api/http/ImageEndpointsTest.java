@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.ImageRequests.ResolveImages;
-import skep.client.ImageRequests.ResolvedImage;
-import skep.client.ImageRequests.TaggedImage;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.SampleDeployer;
 import skep.model.ModelJson;
+import skep.protocol.ImageRequests.ResolveImages;
+import skep.protocol.ImageRequests.ResolvedImage;
+import skep.protocol.ImageRequests.TaggedImage;
 
 /// Tags of images become digests, by the registries that the node's engine asks.
 class ImageEndpointsTest {

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
-import skep.model.MetricsAddress;
+import skep.spec.MetricsAddress;
 
 class MetricsServerTest {
   private final List<ApiRequest> asked = new CopyOnWriteArrayList<>();

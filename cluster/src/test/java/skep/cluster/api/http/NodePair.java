@@ -32,8 +32,8 @@ import skep.cluster.transport.WebSocketSessions;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.ingress.pem.CaException;
-import skep.model.Epoch;
 import skep.model.Node.NodeRole;
+import skep.protocol.model.Epoch;
 
 /// A manager's swarm port on loopback with real certificates, and the contexts others dial it with.
 final class NodePair implements AutoCloseable {

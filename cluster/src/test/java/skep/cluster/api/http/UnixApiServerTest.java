@@ -27,7 +27,6 @@ import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DaemonDialer;
-import skep.client.SwarmEvent;
 import skep.client.UnreachableException;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.engine.EngineDialer;
@@ -35,6 +34,7 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.Limits;
 import skep.model.ModelJson;
+import skep.protocol.SwarmEvent;
 
 /// The real server and the real client over a real socket.
 class UnixApiServerTest {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.SampleSwarm;
@@ -23,6 +22,7 @@ import skep.model.Service;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
+import skep.protocol.RegistryRequests.RegistryResponse;
 
 /// When the leader asks a registry.
 final class LoginSchedulerTest {

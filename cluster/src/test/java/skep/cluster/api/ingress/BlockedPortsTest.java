@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.BlockedPort;
 import skep.core.firewall.Ufw;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -19,6 +18,7 @@ import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressFacts.RecentRequests;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Node.NodeRole;
+import skep.protocol.BlockedPort;
 
 class BlockedPortsTest {
   private static ClusterState withRoute(String route) {

@@ -22,6 +22,11 @@ import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmReports;
 import skep.ingress.http.ClientHello;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -31,11 +36,6 @@ import skep.ingress.tls.TlsException;
 import skep.ingress.tls.TlsLibrary;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.watch.ProblemList;
-import skep.watch.SwarmData;
-import skep.watch.SwarmReports;
 
 /// Nodes, the reconciler and the reports agree on the certificate of each host.
 final class CertificateAgreementTest {

@@ -23,6 +23,13 @@ import skep.core.requests.ControlRequest;
 import skep.core.requests.SampleDeploys;
 import skep.core.revisions.BadReleases;
 import skep.core.store.StoredObjects;
+import skep.health.Problem;
+import skep.health.ProblemKind;
+import skep.health.ServiceHealth;
+import skep.health.problems.Diagnosis;
+import skep.health.problems.ProblemList;
+import skep.health.problems.SwarmData;
+import skep.health.problems.SwarmReports;
 import skep.ingress.table.ErrorSpell.SpellReport;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
@@ -35,15 +42,8 @@ import skep.model.RouteSpec.Match;
 import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec.UpdateConfig;
-import skep.model.VolumeInfo;
 import skep.model.Webhook;
-import skep.view.Problem;
-import skep.view.ProblemKind;
-import skep.view.ServiceHealth;
-import skep.watch.Diagnosis;
-import skep.watch.ProblemList;
-import skep.watch.SwarmData;
-import skep.watch.SwarmReports;
+import skep.protocol.model.VolumeInfo;
 
 /// A quarter of a route's requests fail after release 2 of its project.
 final class RouteBlameTest {

@@ -12,13 +12,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.NodeUsage;
-import skep.client.NodeUsage.TaskUsage;
 import skep.client.RouteInfo;
 import skep.cluster.api.usage.Metrics;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
+import skep.health.problems.SwarmReports;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressFacts.PortFault;
@@ -34,9 +35,8 @@ import skep.model.PortConfig;
 import skep.model.RouteSpec.Match;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
-import skep.watch.SwarmReports;
+import skep.protocol.NodeUsage;
+import skep.protocol.NodeUsage.TaskUsage;
 
 /// The views and metrics of HTTP routes.
 class RouteViewTest {

@@ -16,9 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.SwarmRequests.InitRequest;
-import skep.client.SwarmRequests.JoinRequest;
-import skep.client.SwarmRequests.UnlockKeyBody;
 import skep.cluster.api.json.DockerType.Choice;
 import skep.cluster.api.json.DockerType.Field;
 import skep.cluster.api.json.DockerType.ListOf;
@@ -36,6 +33,9 @@ import skep.model.Node.NodeSpec;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.protocol.SwarmRequests.InitRequest;
+import skep.protocol.SwarmRequests.JoinRequest;
+import skep.protocol.SwarmRequests.UnlockKeyBody;
 
 class DockerJsonTest {
   private static final List<Class<?>> REQUESTS =

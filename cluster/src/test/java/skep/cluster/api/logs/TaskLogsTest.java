@@ -24,8 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Await;
-import skep.client.AnsweredRequest;
-import skep.client.LogLine;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.FakeManager;
@@ -46,6 +44,8 @@ import skep.model.Task.TaskStatus;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
+import skep.protocol.AnsweredRequest;
+import skep.protocol.LogLine;
 
 /// The leader's part of logs: `web.1` runs on n1 (alpha), `web.2` on w1 (gamma).
 @Timeout(LIMIT_SECONDS)

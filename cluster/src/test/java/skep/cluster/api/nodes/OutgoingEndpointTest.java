@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import skep.client.OutgoingCheck;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
@@ -27,6 +26,7 @@ import skep.model.AcmeAccount;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ModelJson;
 import skep.model.Webhook;
+import skep.protocol.OutgoingCheck;
 
 class OutgoingEndpointTest {
   private final FakeNode node = new FakeNode();

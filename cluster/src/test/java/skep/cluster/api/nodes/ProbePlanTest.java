@@ -10,11 +10,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.Probe;
 import skep.core.reconcile.World;
 import skep.ingress.table.IngressFacts;
 import skep.model.PortConfig;
 import skep.model.ServiceSpec.EndpointSpec;
+import skep.protocol.Probe;
 
 class ProbePlanTest {
   @ParameterizedTest

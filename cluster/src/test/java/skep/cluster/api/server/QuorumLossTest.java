@@ -19,9 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Await;
-import skep.client.ManagerReport;
-import skep.client.ManagerReport.HeardNodes;
-import skep.client.RegistryRequests;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.cluster.api.ApiRequest;
@@ -35,10 +32,13 @@ import skep.cluster.manager.StoreException;
 import skep.core.SampleGroup;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 import skep.model.ModelJson;
 import skep.model.Webhook;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.protocol.ManagerReport;
+import skep.protocol.ManagerReport.HeardNodes;
+import skep.protocol.RegistryRequests;
 
 /// What each node answers while managers are missing. The manager here is n1, a follower or alone;
 /// the other manager is n2.

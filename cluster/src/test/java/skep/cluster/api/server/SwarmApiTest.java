@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
-import skep.client.ManagerReport;
-import skep.client.ManagerReport.HeardNodes;
 import skep.client.SwarmStatus;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
@@ -53,6 +51,8 @@ import skep.model.NodeDescription;
 import skep.model.Service;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
+import skep.protocol.ManagerReport;
+import skep.protocol.ManagerReport.HeardNodes;
 import skep.text.JsonText;
 
 /// The API in one thread against a manager that does as told.

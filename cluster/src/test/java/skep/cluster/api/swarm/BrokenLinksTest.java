@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.ManagerReport;
-import skep.client.ManagerReport.HeardNodes;
 import skep.cluster.api.SampleSwarm;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.protocol.ManagerReport;
+import skep.protocol.ManagerReport.HeardNodes;
 
 class BrokenLinksTest {
   /// The manager a leads.

@@ -11,16 +11,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import skep.client.DryRun;
-import skep.client.SwarmRequests.LeaderTransferred;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.SampleSwarm;
 import skep.core.SampleGroup;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 import skep.model.ModelJson;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.protocol.DryRun;
+import skep.protocol.SwarmRequests.LeaderTransferred;
 
 /// Handing the leadership over, at the leader n1 of n1, n2 (not reachable), n3 and the learner n4.
 class TransferLeaderTest {

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import skep.cluster.api.SampleSwarm;
 import skep.core.store.ClusterState;
+import skep.health.problems.SwarmReports;
 import skep.ingress.table.IngressFacts;
-import skep.watch.SwarmReports;
 
 /// `docs/monitoring/metrics.md` has one row for each metric, with its type.
 class MetricsPageTest {

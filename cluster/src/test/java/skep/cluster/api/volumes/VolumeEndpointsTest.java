@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ApiClient;
-import skep.client.ImageVolumes;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.FakeNode;
@@ -44,10 +43,11 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
 import skep.model.VolumeBackup;
-import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.VolumeState;
 import skep.model.VolumeMove;
+import skep.protocol.ImageVolumes;
+import skep.protocol.model.VolumeInfo;
+import skep.protocol.model.VolumeInfo.CopyInfo;
+import skep.protocol.model.VolumeInfo.VolumeState;
 import skep.spec.BackupOptions;
 
 /// Volume `data` has its home on alpha (n1), a leftover copy on beta (n2) and one set aside on

@@ -11,9 +11,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import skep.base.Subprocess;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
-import skep.client.TransferStream;
 import skep.cluster.Programs;
 import skep.cluster.agent.MountPreparer;
 import skep.cluster.data.copier.TestCopier;
@@ -26,9 +23,12 @@ import skep.cluster.engine.TaskStreams.ExecRequest;
 import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.transfer.Transfers;
-import skep.model.Backup;
-import skep.model.Epoch;
 import skep.model.Volume.Marker;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
+import skep.protocol.TransferStream;
+import skep.protocol.model.Backup;
+import skep.protocol.model.Epoch;
 
 /// A node with {@link NodeBackups} and the real copier. Its task's commands run on this machine.
 final class BackupNode implements AutoCloseable {

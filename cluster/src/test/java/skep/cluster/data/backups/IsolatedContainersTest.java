@@ -7,11 +7,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import skep.base.Failures;
 import skep.cluster.engine.QueueFeed;
 import skep.cluster.engine.TaskStreams.EngineFeed;
 import skep.cluster.engine.TaskStreams.ExecEvent;
 import skep.cluster.engine.TaskStreams.ExecProcess;
+import skep.text.Failures;
 
 /// A load command such as `pg_restore` exits at the dump's end marker, which can be before restic
 /// has exited.

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.BackupCalls.RepositoryAccess;
 import skep.cluster.data.copier.CopyRound;
 import skep.cluster.data.copier.TestCopier;
 import skep.model.BackupRunBuilder;
 import skep.model.StandbyPolicy;
 import skep.model.VolumeBackup.BackupSource;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.BackupCalls.RepositoryAccess;
 import skep.spec.BackupOptions;
 
 /// A volume of `-Dskep.files` files gets standby rounds and a backup with the default pause, while

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import skep.client.BackupCalls.RepositoryAccess;
 import skep.cluster.data.copier.TestCopier;
 import skep.model.BackupPlan.BackupRepository;
+import skep.protocol.BackupCalls.RepositoryAccess;
 
 /// The installed restic against an S3 server that responds with errors.
 @Tag("slow")

@@ -21,7 +21,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import skep.client.TransferRequest;
 import skep.cluster.data.copier.CopyRound.Mode;
 import skep.cluster.data.copier.RoundMessages.RoundOffer;
 import skep.cluster.data.copier.RoundMessages.RoundStep;
@@ -30,6 +29,7 @@ import skep.cluster.data.copier.VolumeCopier.PauseExceededException;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.cluster.engine.EngineData.RunningUser;
 import skep.model.Volume.Marker;
+import skep.protocol.TransferRequest;
 
 /// Rounds with the real rsync.
 class CopyRoundTest extends CopierFixture {

@@ -21,10 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import skep.client.DaemonDialer;
-import skep.client.ImageVolumes;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
-import skep.client.VolumeUsage;
 import skep.cluster.data.copier.WatchedVolumes.WatchSettings;
 import skep.cluster.engine.EngineData;
 import skep.cluster.engine.EngineVolumes;
@@ -34,6 +30,10 @@ import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeRound;
+import skep.protocol.ImageVolumes;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
+import skep.protocol.VolumeUsage;
 
 /// A node with the real copier and its real programs, over a directory and without root. The Engine
 /// is simulated, a container's cgroup is a plain directory, and the copier runs in this process.

@@ -26,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.DiskBudget;
 import skep.base.Inodes;
 import skep.client.ApiException;
-import skep.client.TransferGrant;
-import skep.client.TransferRequest;
 import skep.cluster.api.FakeManager;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.engine.EngineMounts;
@@ -35,12 +33,14 @@ import skep.cluster.seal.SealKey;
 import skep.cluster.transfer.Transfers;
 import skep.core.store.ClusterState;
 import skep.model.ContainerSpec.Mount;
-import skep.model.ProjectMount;
+import skep.protocol.TransferGrant;
+import skep.protocol.TransferRequest;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
+import skep.protocol.tree.TreeExchange;
+import skep.spec.ProjectMount;
 import skep.text.Value;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
-import skep.tree.TreeExchange;
 
 final class NodeFilesTest {
   @TempDir Path directory;

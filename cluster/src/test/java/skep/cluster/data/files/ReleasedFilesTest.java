@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.cluster.node.ReleaseData;
-import skep.tree.FileTree;
-import skep.tree.SyncReport;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.SyncReport;
 
 /// The project files that a worker of each release has received: the sealed trees, and the record
 /// of what `up` has sent to a volume.

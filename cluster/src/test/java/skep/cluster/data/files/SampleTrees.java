@@ -9,10 +9,10 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
-import skep.tree.TreeExchange.BlobSource;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
+import skep.protocol.tree.TreeExchange.BlobSource;
 
 /// Trees from text: `a=1 dir/b=2 link=@target data=~untracked kept=?`.
 final class SampleTrees implements BlobSource {

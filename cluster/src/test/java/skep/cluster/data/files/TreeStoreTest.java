@@ -33,9 +33,9 @@ import skep.base.DiskBudget;
 import skep.base.DiskBudget.DiskUse;
 import skep.base.Inodes;
 import skep.cluster.seal.SealKey;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
 
 final class TreeStoreTest {
   @TempDir Path directory;

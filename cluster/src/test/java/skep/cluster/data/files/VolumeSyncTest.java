@@ -27,11 +27,11 @@ import skep.base.DiskBudget;
 import skep.base.Inodes;
 import skep.base.Subprocess;
 import skep.base.testing.Seeds;
-import skep.tree.FileTree;
-import skep.tree.FileTree.EntryKind;
-import skep.tree.FileTree.TreeEntry;
-import skep.tree.SyncReport;
-import skep.tree.Utf8Paths;
+import skep.protocol.tree.FileTree;
+import skep.protocol.tree.FileTree.EntryKind;
+import skep.protocol.tree.FileTree.TreeEntry;
+import skep.protocol.tree.SyncReport;
+import skep.protocol.tree.Utf8Paths;
 
 @EnabledOnOs(OS.LINUX)
 final class VolumeSyncTest {

@@ -45,9 +45,9 @@ import skep.core.store.Draft;
 import skep.core.volumes.NodeOrders;
 import skep.model.Feature;
 import skep.model.ModelJson;
-import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.spec.ProjectMount;
 import skep.text.JsonText;
 import skep.text.Value;
 

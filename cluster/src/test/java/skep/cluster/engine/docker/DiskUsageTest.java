@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.client.NodeDisks.EngineUsage;
+import skep.protocol.NodeDisks.EngineUsage;
 
 /// `/system/df` has lists up to API 1.52, and totals from then on.
 class DiskUsageTest {

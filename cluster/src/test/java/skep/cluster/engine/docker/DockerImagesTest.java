@@ -30,11 +30,11 @@ import skep.base.testing.Await;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.images.RegistryLogins;
 import skep.model.ClusterObject.Version;
-import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
 import skep.model.RegistryLogin;
 import skep.model.TaskSpec;
+import skep.spec.ContainerOption;
 import skep.text.JsonText;
 import skep.text.Value;
 

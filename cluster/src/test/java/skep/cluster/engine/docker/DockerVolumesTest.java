@@ -33,8 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Await;
-import skep.client.ImageVolumes;
-import skep.client.VolumeUsage;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.TaskNetworks;
 import skep.core.SampleRecords;
@@ -46,6 +44,8 @@ import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeRound;
+import skep.protocol.ImageVolumes;
+import skep.protocol.VolumeUsage;
 import skep.text.JsonText;
 
 /// Volumes of a real Engine with a custom data root, which the daemon sees or does not see.

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.model.DevicePaths;
+import skep.spec.DevicePaths;
 
 class HostDevicesTest {
   @TempDir Path dev;

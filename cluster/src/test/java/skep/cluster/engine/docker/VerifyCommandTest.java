@@ -21,9 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.Directories;
 import skep.base.Subprocess;
 import skep.base.testing.Await;
-import skep.client.BackupCalls.BackupOrder;
-import skep.client.BackupCalls.RepositoryAccess;
-import skep.client.BackupCalls.ScratchModel;
 import skep.cluster.Programs;
 import skep.cluster.agent.MountPreparer;
 import skep.cluster.data.backups.NodeBackups;
@@ -38,6 +35,9 @@ import skep.model.ContainerSpec.Mount;
 import skep.model.ModelJson;
 import skep.model.Task;
 import skep.model.VolumeBackup.BackupSource;
+import skep.protocol.BackupCalls.BackupOrder;
+import skep.protocol.BackupCalls.RepositoryAccess;
+import skep.protocol.BackupCalls.ScratchModel;
 import skep.spec.BackupOptions;
 
 /// The command of a verification, with a real Engine and real restic.

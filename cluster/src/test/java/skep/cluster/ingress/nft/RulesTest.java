@@ -22,7 +22,7 @@ import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.table.TaskSocket;
-import skep.model.ClientAddress;
+import skep.spec.ClientAddress;
 
 class RulesTest {
   private static final Backend KEEPING =

@@ -19,12 +19,12 @@ import skep.cluster.sim.SimScheduler;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
+import skep.health.problems.SwarmReports;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
-import skep.watch.SwarmReports;
 
 /// Notices reach their receiver, whatever happens to it and to the leader.
 final class NotifierTest {

@@ -13,9 +13,9 @@ import skep.cluster.manager.MemoryStore;
 import skep.cluster.manager.jobs.Notifier.Delivery;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.ClusterState;
+import skep.health.GroupView;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
-import skep.view.GroupView;
 
 final class QuorumNotifierTest {
   private final SimScheduler world = new SimScheduler(1);

@@ -12,10 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.node.address.Addresses;
 import skep.core.requests.ControlException;
 import skep.model.ModelJson;
+import skep.protocol.SwarmRequests.InitRequest;
 
 class FoundingTest {
   @ParameterizedTest

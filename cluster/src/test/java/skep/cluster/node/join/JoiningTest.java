@@ -10,9 +10,9 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.ca.JoinToken;
 import skep.cluster.node.address.Addresses;
+import skep.protocol.SwarmRequests.JoinRequest;
 
 class JoiningTest {
   @Test

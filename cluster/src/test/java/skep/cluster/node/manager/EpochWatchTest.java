@@ -19,11 +19,11 @@ import skep.cluster.api.Greeting;
 import skep.cluster.sim.SimScheduler;
 import skep.core.dispatch.EpochRule.Sighting;
 import skep.core.store.StoredObjects;
-import skep.model.Epoch;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.protocol.model.Epoch;
 
 /// m1 has been recovered, while m2 still leads m3.
 class EpochWatchTest {

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.sim.SimScheduler;
 import skep.core.SampleGroup;
 import skep.core.store.ClusterState;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
 
 final class QuorumWatchTest {
   private final SimScheduler world = new SimScheduler(1);

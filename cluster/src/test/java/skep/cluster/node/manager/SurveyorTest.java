@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import skep.client.ManagerReport.PeerReport;
 import skep.cluster.api.SampleSwarm;
 import skep.core.SampleGroup;
 import skep.core.requests.ControlException;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.model.Epoch;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
+import skep.protocol.ManagerReport.PeerReport;
+import skep.protocol.model.Epoch;
 
 class SurveyorTest {
   /// The first manager asks the others.

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.model.Epoch;
+import skep.protocol.model.Epoch;
 
 final class EpochFileTest {
   @Test

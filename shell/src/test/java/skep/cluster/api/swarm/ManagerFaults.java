@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.ManagerReport;
-import skep.client.ManagerReport.HeardNodes;
 import skep.client.SwarmStatus.Manager;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.orchestrator.Capacity;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.health.GroupView;
+import skep.health.GroupView.RaftRole;
+import skep.health.Problem;
+import skep.health.QuorumState;
 import skep.model.Cluster;
 import skep.model.ModelJson;
+import skep.protocol.ManagerReport;
+import skep.protocol.ManagerReport.HeardNodes;
 import skep.shell.Views;
-import skep.view.GroupView;
-import skep.view.GroupView.RaftRole;
-import skep.view.Problem;
-import skep.view.QuorumState;
 
 /// The problems that [StatusProblems] finds in a swarm whose managers have every fault.
 public final class ManagerFaults {

@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.DaemonDialer;
-import skep.client.TransferStream;
 import skep.cluster.data.copier.CopierCalls.CopierOperation;
 import skep.cluster.data.copier.CopierCalls.RunCall;
 import skep.cluster.data.copier.CopierProgram.Tool;
 import skep.cluster.data.copier.WatchedVolumes.WatchSettings;
 import skep.cluster.transfer.Connections;
 import skep.model.ModelJson;
+import skep.protocol.TransferStream;
 
 /// The real copier in this process, except that it runs `restic.sh` in place of restic, which takes
 /// about a second for each call to derive its key.

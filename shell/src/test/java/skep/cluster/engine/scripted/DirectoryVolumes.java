@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.base.Directories;
-import skep.client.MountSources.HostPath;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineData;
 import skep.cluster.engine.EngineData.DataRoot;
@@ -31,6 +30,7 @@ import skep.model.ContainerSpec.Mount;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task;
 import skep.model.Volume.Storage;
+import skep.protocol.MountSources.HostPath;
 
 /// Volumes with real files in a directory. Containers are never frozen, hosts have no paths that
 /// could be bound until [#shareFiles], and images declare nothing. Thread-safe.

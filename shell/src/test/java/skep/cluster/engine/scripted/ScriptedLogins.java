@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.engine.EngineRegistries;
+import skep.protocol.RegistryRequests.RegistryResponse;
 import skep.text.JsonText;
 
 /// What an Engine reports of a registry with passwords. The registry is away until a test says

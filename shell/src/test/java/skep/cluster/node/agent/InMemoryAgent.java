@@ -28,9 +28,9 @@ import skep.cluster.sim.VirtualClock;
 import skep.cluster.transfer.Transfers;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
-import skep.model.Backup;
-import skep.model.CopyJob;
 import skep.model.VolumeRound;
+import skep.protocol.model.Backup;
+import skep.protocol.model.CopyJob;
 
 /// The real agent and [NodeServices] of a node, on a simulated loop and without TLS.
 public final class InMemoryAgent implements AutoCloseable {

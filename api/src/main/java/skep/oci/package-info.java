@@ -1,6 +1,0 @@
-/// Image archives, and the protocol that sends an image over the transfer channel. Both clients and
-/// nodes use this package.
-@NullMarked
-package skep.oci;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Snapshots of a project's files, and how they are sent. Shared by clients and nodes.
-@NullMarked
-package skep.tree;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Tests of what people are shown.
-@NullMarked
-package skep.view;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/// The requests that fill a [skep.watch.SwarmView] for all interfaces.
-///
-/// [SwarmViews] reads a view once for a command, and [SwarmWatch] keeps one up to date. The view
-/// itself, and all that is judged from it, belong in the pure packages `skep.watch` and
-/// `skep.view`.
-@NullMarked
-package skep.common.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,10 @@
+/// Numbers and sentences about the swarm's state that all interfaces share. Pure: no clock, no I/O,
+/// no terminal.
+///
+/// What belongs here: arithmetic and wording that the command line, the API and the dashboard must
+/// agree on. What does not: layout, colours and flags (shell), and decisions that change the swarm.
+/// Everything above the decisions layer may import it.
+@NullMarked
+package skep.health;
+
+import org.jspecify.annotations.NullMarked;
