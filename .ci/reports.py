@@ -23,10 +23,20 @@ EXPECTED_SKIPS = {
 }
 
 
+def in_modules(pattern: str) -> list[Path]:
+    """Returns the files that match the pattern in any module, at the top level or in `modules`."""
+    return sorted([*Path().glob(f"*/{pattern}"), *Path("modules").glob(f"*/{pattern}")])
+
+
+def module_of(report: Path) -> str:
+    """Returns the directory of the report's module."""
+    return str(report.parents[2])
+
+
 def reports(name: str = "*") -> list[Path]:
     """Returns the reports of the classes with this simple or full name."""
     pattern = name if "." in name else f"*.{name}"
-    return sorted(Path().glob(f"*/target/surefire-reports/TEST-{pattern}.xml"))
+    return in_modules(f"target/surefire-reports/TEST-{pattern}.xml")
 
 
 def class_name(report: Path) -> str:
@@ -88,7 +98,7 @@ def class_times(report: Path) -> Times:
 def print_times(limit: int | None) -> None:
     modules: dict[str, list[Times]] = {}
     for report in reports():
-        modules.setdefault(report.parts[0], []).append(class_times(report))
+        modules.setdefault(module_of(report), []).append(class_times(report))
     classes = sorted((row for rows in modules.values() for row in rows), key=lambda row: -row.wall)
     print("  wall  JVM's CPU  all CPU, in seconds")
     for name, rows in [*modules.items(), *((row.name, [row]) for row in classes[:limit])]:

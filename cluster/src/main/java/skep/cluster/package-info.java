@@ -4,8 +4,8 @@
 ///
 /// Rules:
 ///
-/// - This module carries out what the module `core` decides. It may use `base`, `api`, `ingress`
-///   and `core`, and none of the client modules.
+/// - This module carries out what the module `core` decides. It uses neither `compose` nor a client
+///   module.
 /// - Only the leader loop writes to the replicated state.
 /// - The loops reach time, threads, Docker and the network through interfaces ("ports"), so that
 ///   tests can simulate a whole swarm. Adapters such as `raft` and `engine.docker` implement the

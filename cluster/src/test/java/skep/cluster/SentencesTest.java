@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Checkout;
 
 /// Keeps sentences out of decisions. It reads the sources, and does not follow a text into a
 /// variable.
@@ -21,14 +20,13 @@ class SentencesTest {
   @Test
   void only_the_translation_matches_the_text_of_a_status() throws IOException {
     var found = new ArrayList<String>();
-    for (var module : List.of("api", "core", "cluster", "project", "tui", "shell")) {
-      try (var files = Files.walk(Path.of("..", module, "src/main/java"))) {
-        for (var file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
-          MATCH_ON_TEXT
-              .matcher(Files.readString(file))
-              .results()
-              .forEach(match -> found.add(file.getFileName() + ": " + match.group()));
-        }
+    for (var file : Checkout.mainSources()) {
+      if (!file.startsWith(Checkout.ROOT.resolve("ingress"))
+          && !file.startsWith(Checkout.ROOT.resolve("ssh-bootstrap"))) {
+        MATCH_ON_TEXT
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(match -> found.add(file.getFileName() + ": " + match.group()));
       }
     }
 

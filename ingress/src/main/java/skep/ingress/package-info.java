@@ -5,7 +5,7 @@
 ///
 /// - The proxy faces the internet, so it normally runs as a separate, unprivileged process.
 /// - It knows only the routing table that the daemon sends (`ingress.table`), never the swarm's
-///   store. The module may use only `base` and `api`.
+///   store. The module does not use `core`.
 /// - This package has the interface [DataPath] and what its implementations share, such as
 ///   round-robin, skipping of failed tasks, and counters. The socket code is in `ingress.linux` and
 ///   `ingress.portable`.

@@ -6,13 +6,13 @@ import java.util.List;
 
 /// The layer of each package of the modules that make a daemon. A new package gets its layer here.
 final class Layers {
-  static final Packages BASE = skep("base");
-  static final Packages MODEL = skep("model.. text..");
+  static final Packages BASE = skep("base text");
+  static final Packages MODEL = skep("model.. base.text protocol.model.. spec..");
   static final Packages STORE = skep("core.store..");
   static final Packages DECISIONS =
       skep(
           """
-          compose.. spec.. template.. view.. ingress.http.. ingress.http2.. ingress.table..
+          compose.. health ingress.http.. ingress.http2.. ingress.table..
           core.access core.allocator.. core.canary core.certificates.. core.cron core.deployments
           core.devices core.firewall.. core.history core.images core.notices.. core.orchestrator..
           core.overlay.plan.. core.overlay.table.. core.reconcile.. core.rehearse.. core.revisions
@@ -22,7 +22,8 @@ final class Layers {
   static final Packages LOOPS_AND_PORTS =
       skep(
           """
-          backup.. client oci outgoing tree watch core.requests
+          base.outgoing client health.problems.. core.requests
+          protocol protocol.backup.. protocol.oci protocol.tree
           ingress ingress.auth ingress.ca ingress.control.. ingress.libc ingress.log
           ingress.password ingress.pem ingress.tls..
           cluster.agent.. cluster.ca.. cluster.containers.. cluster.data.backups cluster.data.copier
@@ -52,7 +53,7 @@ final class Layers {
   static final Packages CLIENTS =
       skep("bootstrap.. common.. project.. shell.. tui..").and(Packages.of("skep"));
 
-  /// The classes of `base`, `api`, `ingress`, `core` and `cluster`.
+  /// The classes of all other modules.
   static final List<MainClass> DAEMON =
       MainClass.ALL.stream().filter(each -> !CLIENTS.has(each.name())).toList();
 

@@ -53,15 +53,19 @@ final class LayersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "base,          base",
-    "api,           base api",
-    "common,        base api common",
-    "ingress,       base api ingress",
-    "core,          base api ingress core",
-    "cluster,       base api ingress core cluster",
-    "ssh-bootstrap, base api ssh-bootstrap",
-    "tui,           base api common tui",
-    "project,       base api common core project"
+    "api,           api",
+    "base,          api base",
+    "protocol,      api base protocol",
+    "spec,          api base protocol spec",
+    "health,        api base protocol spec health",
+    "compose,       api base spec compose",
+    "common,        api base protocol health common",
+    "ingress,       api base protocol spec ingress",
+    "core,          api base protocol spec health ingress core",
+    "cluster,       api base protocol spec health ingress core cluster",
+    "ssh-bootstrap, api base ssh-bootstrap",
+    "tui,           api base protocol spec health common tui",
+    "project,       api base protocol spec health compose common core project"
   })
   void a_module_uses_only_those_below_it(String module, String allowed) {
     var classes = MainClass.ALL.stream().filter(each -> moduleOf(each.name()).equals(module));
@@ -74,6 +78,32 @@ final class LayersTest {
             .distinct();
 
     assertThat(used).contains(module).isSubsetOf(allowed.split(" "));
+  }
+
+  @Test
+  void api_has_only_what_its_client_needs() {
+    var uses = new TreeMap<String, Set<String>>();
+    for (var each : MainClass.ALL) {
+      var used = uses.computeIfAbsent(topLevel(each.name()), _ -> new TreeSet<>());
+      each.types().forEach(type -> used.add(topLevel(type)));
+    }
+    var needed = new ArrayList<>(List.of("skep.client.ApiClient"));
+    for (int i = 0; i < needed.size(); i++) {
+      uses.get(needed.get(i)).stream()
+          .filter(type -> uses.containsKey(type) && !needed.contains(type))
+          .forEach(needed::add);
+    }
+
+    assertThat(MainSource.ALL)
+        .filteredOn(
+            source -> source.module().equals("api") && !source.name().equals("package-info"))
+        .extracting(source -> source.packageName() + "." + source.name())
+        .isNotEmpty()
+        .isSubsetOf(needed);
+  }
+
+  private static String topLevel(String type) {
+    return type.split("\\$")[0];
   }
 
   @Test
@@ -104,22 +134,22 @@ final class LayersTest {
   }
 
   /// The connections of `client` that `bootstrap` uses are byte streams, and know nothing of the
-  /// API.
+  /// API. Neither does a version number.
   @ParameterizedTest
   @CsvSource({
     "cluster.loop,        cluster.loop",
-    "tui..,               tui.. common.. client.. compose model.. spec text view.. watch..",
-    "bootstrap..,         bootstrap.. outgoing text",
-    "bootstrap.inventory, bootstrap.inventory outgoing text",
-    "bootstrap.host,      bootstrap.host bootstrap.inventory outgoing text",
-    "bootstrap.plan,      bootstrap.plan bootstrap.host bootstrap.inventory outgoing text",
-    "bootstrap.run,       bootstrap.run bootstrap.plan bootstrap.host bootstrap.inventory outgoing text",
-    "bootstrap.relay,     bootstrap.relay outgoing text",
-    "bootstrap.ssh,       bootstrap.ssh bootstrap.relay bootstrap.host bootstrap.inventory outgoing text"
+    "tui..,               tui.. base.text common.. client.. health.. model.. protocol protocol.model spec",
+    "bootstrap..,         bootstrap.. base.outgoing base.text",
+    "bootstrap.inventory, bootstrap.inventory base.outgoing base.text",
+    "bootstrap.host,      bootstrap.host bootstrap.inventory base.outgoing base.text",
+    "bootstrap.plan,      bootstrap.plan bootstrap.host bootstrap.inventory base.outgoing base.text",
+    "bootstrap.run,       bootstrap.run bootstrap.plan bootstrap.host bootstrap.inventory base.outgoing base.text",
+    "bootstrap.relay,     bootstrap.relay base.outgoing base.text",
+    "bootstrap.ssh,       bootstrap.ssh bootstrap.relay bootstrap.host bootstrap.inventory base.outgoing base.text"
   })
   void a_package_uses_only_what_is_listed(String user, String allowed) {
     var listed = skep(allowed).and(Layers.BASE);
-    var streams = "skep\\.client\\.(DaemonDialer|StreamConnection)(\\$.*)?";
+    var streams = "skep\\.(client\\.(DaemonDialer|StreamConnection)|model\\.SkepVersion)(\\$.*)?";
 
     assertThat(
             typesUsed(
@@ -191,7 +221,7 @@ final class LayersTest {
     "com.jcraft.jsch..,         bootstrap.ssh",
     "io.microraft..,            cluster.raft..",
     "io.netty..,                ingress.boring..",
-    "org.bouncycastle..,        backup.. cluster.ca.. ingress.ca ingress.password.. ingress.pem",
+    "org.bouncycastle..,        protocol.backup.. cluster.ca.. ingress.ca ingress.password.. ingress.pem",
     "org.eclipse.jetty..,       cluster.api.http.. cluster.transport.. ingress.auth ingress.http2..",
     "org.jgroups..,             cluster.raft.. cluster.transport..",
     "org.jline..,               shell.prompt shell.terminal",

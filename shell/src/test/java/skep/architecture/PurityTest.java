@@ -76,7 +76,7 @@ final class PurityTest {
   void pure_code_uses_only_the_pure_tools() {
     assertNoMember(
         PURE,
-        "skep.base.(?!Backoff|Hashes|LoginProgress|OtherSwarm|SecretText|Failures.message$).*");
+        "skep.base.(?!text|Backoff|LoginProgress|OtherSwarm|SecretText).* | skep.text.Failures.(?!message$).*");
   }
 
   /// The order of these collections differs between JVMs, so two managers would decide differently.

@@ -8,8 +8,8 @@
 /// - Only `live` and `terminal` have threads, clocks or I/O. All other packages are pure, so that
 ///   tests can compare whole screens as text.
 /// - Only `terminal` uses the terminal library, Lanterna.
-/// - The module may use only `base`, `api` and `common`, whose typed calls it sends. It knows
-///   neither the daemon's code nor the shell, which opens the dashboard.
+/// - The module sends the typed calls of `common`. It knows neither the daemon's code nor the
+///   shell, which opens the dashboard.
 ///
 /// Begin with `live.Dashboard`, then read `model.DashUpdate` and `screens.DashView`.
 @NullMarked

@@ -57,7 +57,7 @@ public final class ModelJson {
                     object -> object.kind().name()));
   }
 
-  static JsonAdapter<?> adapter(Class<?> type) {
+  public static JsonAdapter<?> adapter(Class<?> type) {
     return JSONB.adapter(type);
   }
 

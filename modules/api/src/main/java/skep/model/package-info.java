@@ -1,14 +1,13 @@
 /// The swarm's objects as immutable records, and the first package to read in the module `api`.
 ///
-/// The module has what a client needs: these records, the API client (`skep.client`), Compose files
-/// (`skep.compose`), shared wording (`skep.view`) and a live view of a swarm (`skep.watch`).
+/// The module is the Java client that `docs/reference/api.md` offers to other programs: these
+/// records, and the client in `skep.client`.
 ///
 /// Rules:
 ///
-/// - The module depends only on `base`, and knows nothing of the daemon's code.
-/// - Its public classes are offered to other programs and must stay compatible. Those marked
-///   `@Internal` are meant only for skep's own modules. New code that only skep's own clients need
-///   goes into the module `common`.
+/// - The module depends on no other module of skep, and has only what `ApiClient` needs.
+///   `LayersTest` enforces both.
+/// - The names that the manual shows must keep working. All other names may change.
 /// - This package has only records, enums and their JSON: no clocks, threads or I/O. The records
 ///   follow Docker's Engine API and keep its JSON names, with additional fields for skep.
 ///

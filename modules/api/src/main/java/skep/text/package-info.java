@@ -1,8 +1,8 @@
-/// Reads and writes text formats: JSON and YAML documents, and Docker's notation for sizes,
-/// durations, amounts of CPU and image names.
+/// Reads and writes the texts that the model and the client need: JSON documents, hashes, the
+/// messages of exceptions, and Docker's notation for sizes, durations and image names.
 ///
 /// What belongs here: pure conversions between text and values. What does not: what a document
-/// means. The package imports no other part of skep than `base`.
+/// means. The package imports no other part of skep.
 @NullMarked
 package skep.text;
 

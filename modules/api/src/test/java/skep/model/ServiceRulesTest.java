@@ -27,7 +27,7 @@ final class ServiceRulesTest {
       rows.add(row.toString());
     }
 
-    assertThat(Files.readAllLines(Path.of("../docs/design/service-rules.md")))
+    assertThat(Files.readAllLines(Path.of("../../docs/design/service-rules.md")))
         .filteredOn(line -> line.startsWith("| `"))
         .map(line -> line.replaceFirst(" \\| [^|]+\\|$", ""))
         .containsExactlyElementsOf(rows);

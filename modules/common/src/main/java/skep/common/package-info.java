@@ -8,7 +8,7 @@
 /// - Such a method sends nothing. It returns the request as an [ApiRead], an [ApiWrite] or an
 ///   [ApiStream], which an [Api] then sends.
 /// - No call has a fallback for old daemons, because [VersionCheck] refuses them.
-/// - The module may use only `base` and `api`, and so none of the daemon's code.
+/// - The module uses none of the daemon's code.
 /// - It neither writes to the terminal nor exits. It reaches the user through [UserInterface], and
 ///   fails a command with [UserError].
 ///

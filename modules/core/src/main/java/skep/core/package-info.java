@@ -8,7 +8,7 @@
 ///   arguments, and returns the changes to make. The module `cluster` carries them out.
 /// - The same inputs must give the same decisions on every manager, so code that decides uses only
 ///   ordered collections. `PurityTest` enforces this.
-/// - The module may use `base`, `api` and `ingress`, but never `cluster`.
+/// - The module never uses `cluster`, `compose` or a client module.
 ///
 /// Begin with `store.ClusterState`, then read `requests.ControlHandler` and `reconcile.Pass`.
 @NullMarked

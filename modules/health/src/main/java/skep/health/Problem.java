@@ -2,8 +2,6 @@ package skep.health;
 
 import java.util.List;
 import java.util.Locale;
-import skep.client.ReportedProblem;
-import skep.client.SwarmStatus;
 import skep.health.ProblemStep.StepKind;
 
 /// One cause of trouble in a swarm, as every interface shows it.
@@ -71,29 +69,6 @@ public record Problem(
     services = List.copyOf(services);
     steps = List.copyOf(steps);
     effects = List.copyOf(effects);
-  }
-
-  /// Returns the problem that a manager has reported.
-  public static Problem of(ReportedProblem reported) {
-    var kind = ProblemKind.of(reported.kind());
-    return new Problem(
-        kind,
-        reported.id(),
-        reported.name(),
-        reported.isError() ? Tone.BAD : Tone.WARNING,
-        reported.cause(),
-        reported.text(),
-        reported.fix(),
-        kind.subject() == Subject.SERVICE ? List.of(reported.name()) : reported.services(),
-        List.of());
-  }
-
-  /// Returns the problems of the kind [ProblemKind#LINK_BROKEN].
-  public static List<Problem> brokenLinks(SwarmStatus status) {
-    return status.problems().stream()
-        .map(Problem::of)
-        .filter(it -> it.kind() == ProblemKind.LINK_BROKEN)
-        .toList();
   }
 
   /// Creates a problem whose fix and steps follow from its advice.

@@ -3,7 +3,6 @@ package skep.health;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import skep.client.SwarmStatus;
 
 /// State of the manager group in one word, the same in commands, prompts and logs.
 public enum QuorumState {
@@ -44,10 +43,6 @@ public enum QuorumState {
         .filter(state -> state.word.equals(word))
         .findFirst()
         .orElse(UNREACHABLE);
-  }
-
-  public static QuorumState of(SwarmStatus status) {
-    return of(status.state());
   }
 
   public Tone tone() {

@@ -7,8 +7,7 @@
 ///   `PlannerTest` enforces both.
 /// - The module parses no flags, and neither writes to the terminal nor exits. The shell passes in
 ///   the options, and a context through which the code prints and asks.
-/// - It reaches the daemon only through the API. It may use `base`, `api`, `common` and `core`, but
-///   not `cluster`.
+/// - It reaches the daemon only through the API. It may use the rules of `core`, but not `cluster`.
 ///
 /// Begin with `up.ProjectUp`, then read `up.UpPlanner`, `up.UpStep` and `up.StepExecutor`.
 @NullMarked

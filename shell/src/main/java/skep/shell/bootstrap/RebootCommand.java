@@ -18,7 +18,7 @@ import skep.common.NodesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
-import skep.health.Problem;
+import skep.health.problems.ReportedProblems;
 import skep.model.SkepVersion;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
@@ -113,7 +113,7 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
                     RehearseCommand.copy(api), api.get(TasksApi.list()), RouteNames.of(api, nodes))
                 ::of,
             balancerWait)
-        .checkLinks(Problem.brokenLinks(api.get(ManagersApi.status())), nodes);
+        .checkLinks(ReportedProblems.brokenLinks(api.get(ManagersApi.status())), nodes);
   }
 
   private String nodeId(HostReport host) {

@@ -81,7 +81,7 @@ public record PromptText(String text, Tone tone) {
       List<Problem> problems,
       String maintenance,
       boolean isAscii) {
-    var state = QuorumState.of(status);
+    var state = QuorumState.of(status.state());
     var tone = state == QuorumState.HEALTHY ? Problem.worst(problems) : state.tone();
     var count = status.reachable() + "/" + status.voters() + " managers";
     var mark = isAscii ? "" : tone.mark();

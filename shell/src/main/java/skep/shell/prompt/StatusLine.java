@@ -67,7 +67,7 @@ public final class StatusLine {
       DaemonConnection.Live live,
       Instant now,
       List<String> parts) {
-    if (QuorumState.of(status) != QuorumState.HEALTHY) {
+    if (QuorumState.of(status.state()) != QuorumState.HEALTHY) {
       parts.add(status.state());
     }
     var lost = view.servicesOutOfReach();

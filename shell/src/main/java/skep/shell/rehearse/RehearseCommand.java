@@ -19,7 +19,7 @@ import skep.core.rehearse.RehearsalText;
 import skep.core.rehearse.Rehearser;
 import skep.core.rehearse.StateCopy;
 import skep.core.store.ClusterState;
-import skep.health.Problem;
+import skep.health.problems.ReportedProblems;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -117,7 +117,8 @@ public final class RehearseCommand {
   /// The state that a rehearsal begins with.
   public static StateCopy copy(Api api) {
     var json = api.get(ManagersApi.rehearsalState());
-    var problems = api.get(ManagersApi.status()).problems().stream().map(Problem::of).toList();
+    var problems =
+        api.get(ManagersApi.status()).problems().stream().map(ReportedProblems::toProblem).toList();
     try {
       return StateCopy.read(json.getBytes(UTF_8)).withProblems(problems);
     } catch (IllegalArgumentException e) {

@@ -8,10 +8,10 @@ import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.ManagersApi;
-import skep.health.Problem;
 import skep.health.Quorum;
 import skep.health.QuorumState;
 import skep.health.QuorumText;
+import skep.health.problems.ReportedProblems;
 import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -54,7 +54,7 @@ public final class SwarmStatusCommand {
     } else {
       context.console().out().print(SwarmStatusText.of(status));
       status.warnings().forEach(warning -> context.warn("warning: " + warning));
-      Problem.brokenLinks(status).forEach(link -> context.warn("hint:  " + link.fix()));
+      ReportedProblems.brokenLinks(status).forEach(link -> context.warn("hint:  " + link.fix()));
     }
     return exit(status.state());
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.bootstrap.host.RebootNeed;
 import skep.client.ReportedProblem;
 import skep.common.UserError;
-import skep.health.Problem;
+import skep.health.problems.ReportedProblems;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
@@ -86,7 +86,9 @@ class RebootPlanTest {
                   swarm.contains("autolock"),
                   node -> swarm.contains(node.id() + ":db") ? List.of("db is down") : List.of(),
                   Optional.empty())
-              .checkLinks(swarm.contains("cut") ? List.of(Problem.of(link)) : List.of(), nodes);
+              .checkLinks(
+                  swarm.contains("cut") ? List.of(ReportedProblems.toProblem(link)) : List.of(),
+                  nodes);
       var turns = plan.turns().stream().map(RebootPlanTest::text);
       assertThat(
               Stream.concat(

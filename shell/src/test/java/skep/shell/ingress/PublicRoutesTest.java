@@ -36,7 +36,8 @@ import skep.model.RouteSpec;
 @Tag("slow")
 @Tag("long")
 class PublicRoutesTest {
-  private static final Path STACKS = Path.of("../api/src/test/resources/compose/public-stacks.txt");
+  private static final Path STACKS =
+      Path.of("../modules/compose/src/test/resources/compose/public-stacks.txt");
   private static final Path RESULTS = Path.of("src/test/resources/public-routes.txt");
   private static final Pattern WITHOUT_DEFAULT =
       Pattern.compile("(?<!\\$)\\$(?:([A-Z][A-Z_0-9]*)|\\{([A-Z][A-Z_0-9]*)(?:}|:?\\?))");

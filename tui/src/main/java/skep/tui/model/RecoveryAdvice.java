@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import skep.base.text.ShellWords;
 import skep.client.SwarmStatus;
-import skep.health.Problem;
 import skep.health.Quorum;
 import skep.health.QuorumText;
+import skep.health.problems.ReportedProblems;
 import skep.health.problems.SwarmView;
 import skep.tui.cells.Style;
 import skep.tui.resources.ProposedAction;
@@ -39,7 +39,7 @@ public final class RecoveryAdvice {
     var instead = QuorumText.withoutRecovery(quorum, status.distantLeader());
     if (instead.isPresent()) {
       var text =
-          Problem.brokenLinks(status).stream()
+          ReportedProblems.brokenLinks(status).stream()
               .map(it -> it.text() + "; " + it.fix())
               .findFirst()
               .orElse(instead.get());

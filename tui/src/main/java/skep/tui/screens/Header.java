@@ -208,7 +208,7 @@ final class Header {
   /// Green only if the managers are healthy and the list of problems is empty.
   private static Part state(SwarmStatus status, DashRows dashRows) {
     var problems = dashRows.swarm().problemList(dashRows.now());
-    var quorum = QuorumState.of(status);
+    var quorum = QuorumState.of(status.state());
     var tone = quorum.tone();
     var text = status.state() + reason(status).map(why -> ": " + why).orElse("");
     if (tone == Tone.GOOD && dashRows.swarm().objects().isEmpty()) {
@@ -227,7 +227,7 @@ final class Header {
   /// leader that has not confirmed in time that it can write, so that cause is the fallback.
   /// Unreachable managers need no text, because the header shows their count next.
   private static Optional<String> reason(SwarmStatus status) {
-    if (QuorumState.of(status) != QuorumState.DEGRADED) {
+    if (QuorumState.of(status.state()) != QuorumState.DEGRADED) {
       return Optional.empty();
     }
     var missing =
@@ -268,7 +268,7 @@ final class Header {
   /// A single manager does not count as weak, because such a swarm was never meant to survive its
   /// loss.
   private static boolean isWeak(SwarmStatus status) {
-    return QuorumState.of(status) != QuorumState.HEALTHY
+    return QuorumState.of(status.state()) != QuorumState.HEALTHY
         || (status.voters() > 1 && status.tolerance() == 0);
   }
 
@@ -285,7 +285,8 @@ final class Header {
     var numbers =
         "managers %d/%d, can lose %d"
             .formatted(status.reachable(), status.voters(), status.tolerance());
-    if (QuorumState.of(status).tone() == Tone.BAD || (isWeak(status) && status.tolerance() > 0)) {
+    if (QuorumState.of(status.state()).tone() == Tone.BAD
+        || (isWeak(status) && status.tolerance() > 0)) {
       return List.of(new Part(numbers, Style.PLAIN, 1));
     }
     return isWeak(status)

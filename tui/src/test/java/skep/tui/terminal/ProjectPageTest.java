@@ -49,7 +49,7 @@ import skep.tui.terminal.Palette.Theme;
 
 /// The page of the sample project of `ProjectCheckTest`.
 final class ProjectPageTest {
-  private static final Path SAMPLES = Path.of("../api/src/test/resources/status");
+  private static final Path SAMPLES = Path.of("../modules/health/src/test/resources/status");
   private static final Size SMALL = new Size(80, 24);
   private static final Size USUAL = new Size(120, 36);
 

@@ -19,8 +19,8 @@ import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
 import skep.health.GroupView;
 import skep.health.NodeHealth;
-import skep.health.Problem;
 import skep.health.ProblemKind;
+import skep.health.problems.ReportedProblems;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
@@ -102,7 +102,7 @@ public final class NodeEndpoints {
   }
 
   private static void checkLinks(List<ReportedProblem> problems, Node demoted) {
-    for (var it : problems.stream().map(Problem::of).toList()) {
+    for (var it : problems.stream().map(ReportedProblems::toProblem).toList()) {
       if (it.kind() == ProblemKind.LINK_BROKEN && !NodeHealth.isLinkOf(it, demoted)) {
         throw new ControlException(
             Kind.PRECONDITION,

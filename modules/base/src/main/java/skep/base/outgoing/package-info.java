@@ -1,5 +1,4 @@
-/// HTTP requests to servers outside the swarm, with the host's CA bundle and proxy settings. The
-/// package imports no other part of skep than `base`.
+/// HTTP requests to servers outside the swarm, with the host's CA bundle and proxy settings.
 @NullMarked
 package skep.base.outgoing;
 

@@ -2,7 +2,7 @@
 ///
 /// What belongs here: the pure decision. What does not: queueing and sending
 /// (`skep.cluster.manager.jobs`), HTTP (`skep.cluster.webhook`), and judging the health of services
-/// (`skep.view`).
+/// (`skep.health`).
 @NullMarked
 package skep.core.notices;
 

@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Checkout;
 import skep.core.access.KnownLabel.SetBy;
 import skep.health.DifferenceText;
 
@@ -62,30 +62,11 @@ class KnownLabelTest {
     assertThat(KnownLabel.ALL).map(KnownLabel::name).isSubsetOf(spelled);
   }
 
-  private static Set<Path> mainSources() throws IOException {
-    var sources = new TreeSet<Path>();
-    try (var modules = Files.list(Path.of(".."))) {
-      for (var root :
-          modules
-              .map(module -> module.resolve("src/main/java"))
-              .filter(Files::isDirectory)
-              .toList()) {
-        try (var files = Files.walk(root)) {
-          files
-              .filter(
-                  file -> file.toString().endsWith(".java") && !file.endsWith("KnownLabel.java"))
-              .forEach(sources::add);
-        }
-      }
-    }
-    return sources;
-  }
-
   @Test
   void the_reference_page_agrees_with_the_table() throws IOException {
     var listed =
         Pattern.compile("`(skep\\.[a-z][a-z0-9.-]*)")
-            .matcher(Files.readString(Path.of("../docs/reference/labels.md")))
+            .matcher(Files.readString(Checkout.ROOT.resolve("docs/reference/labels.md")))
             .results()
             .map(found -> found.group(1))
             .toList();
@@ -113,5 +94,11 @@ class KnownLabelTest {
     assertThat(List.of("skep.", "skep.route", "skep.schedule.x", "skep.scratchy", "skep.link.a\nb"))
         .map(LabelKind::of)
         .containsOnly(LabelKind.RESERVED);
+  }
+
+  private static List<Path> mainSources() {
+    return Checkout.mainSources().stream()
+        .filter(file -> !file.endsWith("KnownLabel.java"))
+        .toList();
   }
 }

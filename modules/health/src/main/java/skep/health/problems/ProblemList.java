@@ -495,7 +495,7 @@ public final class ProblemList {
         .filter(manager -> !explained.contains(manager.name()))
         .forEach(this::manager);
     reports.reported().stream()
-        .map(Problem::of)
+        .map(ReportedProblems::toProblem)
         .filter(
             problem -> problem.subject() != Subject.MANAGER || !explained.contains(problem.name()))
         .filter(problem -> problem.kind() != ProblemKind.DEPLOYMENT_STALLED || !hasCause(problem))

@@ -51,7 +51,7 @@ public record SwarmReports(
   /// cut off from the leader, reports no such problem.
   private static Optional<ReportedProblem> noLeader(SwarmStatus status) {
     boolean isLost =
-        switch (QuorumState.of(status)) {
+        switch (QuorumState.of(status.state())) {
           case NO_QUORUM, UNREACHABLE -> true;
           case DEGRADED -> !status.hasLeader();
           case HEALTHY, STALLED, NOT_RUNNING -> false;

@@ -251,7 +251,7 @@ public record SwarmView(
   /// Whether the manager group cannot make changes now.
   public boolean isWithoutQuorum() {
     return status
-        .map(QuorumState::of)
+        .map(it -> QuorumState.of(it.state()))
         .filter(state -> state == QuorumState.NO_QUORUM || state == QuorumState.UNREACHABLE)
         .isPresent();
   }
@@ -332,7 +332,7 @@ public record SwarmView(
     var lines = new ArrayList<EventLine>();
     var text = quorumText(observed.status());
     if (status.filter(before -> !quorumText(before).equals(text)).isPresent()) {
-      var tone = QuorumState.of(observed.status()).tone();
+      var tone = QuorumState.of(observed.status().state()).tone();
       lines.add(line(now, EventLine.QUORUM, text, tone));
     }
     if (connection instanceof DaemonConnection.Lost && !asOf.equals(Instant.EPOCH)) {

@@ -1,7 +1,7 @@
-/// A live view of a swarm for all interfaces: its objects, manager group, health and events.
+/// The whole view of a swarm ([SwarmView]), and the list of its problems ([ProblemList]). Pure.
 ///
-/// What belongs here: [SwarmView] and the problems that it shows, which are pure. What does not:
-/// the requests that fill it (`skep.common.watch`), and anything of a terminal.
+/// What belongs here: code that judges the daemon's responses together. What does not: the requests
+/// that fill the view (`skep.common.watch`), and anything of a terminal.
 @NullMarked
 package skep.health.problems;
 

@@ -17,6 +17,7 @@ import skep.health.GroupView;
 import skep.health.GroupView.RaftRole;
 import skep.health.Problem;
 import skep.health.QuorumState;
+import skep.health.problems.ReportedProblems;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.protocol.ManagerReport;
@@ -79,7 +80,7 @@ public final class ManagerFaults {
             List.of());
     var full = new Capacity(Optional.empty(), 1, 1L << 30, 0, 0, 0);
     return StatusProblems.of(table, managers, QuorumState.STALLED, full).stream()
-        .map(Problem::of)
+        .map(ReportedProblems::toProblem)
         .toList();
   }
 

@@ -1,7 +1,6 @@
-package skep.spec;
+package skep.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,10 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ClusterObject.Version;
-import skep.model.Middleware;
-import skep.model.RouteLabels;
-import skep.model.RouteSpec;
-import skep.model.TraefikGuards;
 
 /// Which routes the labels of a service ask for. In the tables `&` stands between labels.
 class RouteLabelsTest {
@@ -177,27 +172,6 @@ class RouteLabelsTest {
         .asString()
         .startsWith("label skep.route.")
         .contains(reason);
-  }
-
-  @Test
-  void a_flag_keeps_the_quotes_of_a_header() {
-    assertThat(
-            RouteFlag.parse("host=a.test,target=80,\"header=X:a,strip\"", _ -> List.of()).value())
-        .isEqualTo("80,\"header=X:a,strip\"");
-  }
-
-  @Test
-  void a_password_file_without_users_is_refused() {
-    assertThatThrownBy(
-            () -> RouteFlag.parse("host=a.test,target=80,auth=f", _ -> List.of("# nobody")))
-        .hasMessageContaining("f has no users");
-  }
-
-  @Test
-  void a_redirect_may_be_without_tls() {
-    var flag = RouteFlag.parse("host=www.a.test,redirect=a.test,tls=off", _ -> List.of());
-
-    assertThat(RouteLabels.route("www.a.test", flag.value()).wantsTls()).isFalse();
   }
 
   @Test

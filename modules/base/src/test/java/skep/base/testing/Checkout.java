@@ -1,0 +1,38 @@
+package skep.base.testing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The source tree in which the tests run.
+public final class Checkout {
+  public static final Path ROOT =
+      Stream.iterate(Path.of("").toAbsolutePath(), Path::getParent)
+          .filter(directory -> Files.exists(directory.resolve("mvnw")))
+          .findFirst()
+          .orElseThrow();
+
+  private Checkout() {}
+
+  /// The Java files of the main code of all modules. Walking the whole checkout would meet files in
+  /// `target`, which come and go while tests run.
+  public static List<Path> mainSources() {
+    var found = new ArrayList<Path>();
+    try (var programs = Files.list(ROOT);
+        var shared = Files.list(ROOT.resolve("modules"))) {
+      var roots = Stream.concat(programs, shared).map(module -> module.resolve("src/main/java"));
+      for (var root : roots.filter(Files::isDirectory).toList()) {
+        try (var files = Files.walk(root)) {
+          files.filter(file -> file.toString().endsWith(".java")).forEach(found::add);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return found.stream().sorted().toList();
+  }
+}
