@@ -20,9 +20,9 @@
     <module>ingress</module>
     <module>modules/health</module>
     <module>modules/core</module>
-    <module>cluster</module>
     <module>modules/compose</module>
     <module>modules/common</module>
+    <module>cluster</module>
     <module>ssh-bootstrap</module>
     <module>tui</module>
     <module>modules/project</module>
