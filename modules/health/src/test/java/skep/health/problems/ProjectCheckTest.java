@@ -207,7 +207,7 @@ final class ProjectCheckTest {
           'WaitingNotices' => 'X'                           | ALERTS      | GAP     | no webhook              | swarm update --webhook URL
           'WaitingNotices':0 => 'WaitingNotices':2          | ALERTS      | NOTE    | on their way            | -
           'WaitingNotices' => 'Problems':[{'Kind':'webhook-failing','Text':'refused'}],$0 | ALERTS | FAILING | refused | swarm update --webhook URL
-          'Health' => 'X'                                   | ALERTS      | UNKNOWN | newer skep              | bootstrap apply
+          'Health' => 'X'                                   | ALERTS      | UNKNOWN | no manager has reported | swarm status
           """)
   void the_other_topics(
       String edits, StatusTopic topic, StatusState state, String text, String next)
