@@ -72,6 +72,12 @@
               <artifactId>avaje-jsonb-generator</artifactId>
               <version>${avaje.jsonb.version}</version>
             </path>
+            <path>
+              <!-- It takes the compiler options that the parent gives to every module. -->
+              <groupId>io.soabase.record-builder</groupId>
+              <artifactId>record-builder-processor</artifactId>
+              <version>${record.builder.version}</version>
+            </path>
           </annotationProcessorPaths>
         </configuration>
       </plugin>

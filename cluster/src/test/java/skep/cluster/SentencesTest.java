@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import skep.base.testing.Checkout;
+import skep.base.testing.SourceTree;
 
 /// Keeps sentences out of decisions. It reads the sources, and does not follow a text into a
 /// variable.
@@ -20,9 +20,9 @@ class SentencesTest {
   @Test
   void only_the_translation_matches_the_text_of_a_status() throws IOException {
     var found = new ArrayList<String>();
-    for (var file : Checkout.mainSources()) {
-      if (!file.startsWith(Checkout.ROOT.resolve("ingress"))
-          && !file.startsWith(Checkout.ROOT.resolve("ssh-bootstrap"))) {
+    for (var file : SourceTree.mainSources()) {
+      if (!file.startsWith(SourceTree.ROOT.resolve("ingress"))
+          && !file.startsWith(SourceTree.ROOT.resolve("ssh-bootstrap"))) {
         MATCH_ON_TEXT
             .matcher(Files.readString(file))
             .results()

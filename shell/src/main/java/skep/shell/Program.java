@@ -30,12 +30,15 @@ import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserDirectories;
+import skep.model.ModelJson;
+import skep.model.ProjectVariables;
 import skep.model.SkepVersion;
 import skep.model.User.UserRole;
 import skep.protocol.ExecChannel;
 import skep.protocol.ExecChannel.Packet;
 import skep.protocol.TransferRequest;
 import skep.protocol.TransferStream;
+import skep.protocol.UserRequests;
 import skep.shell.ShellCompletion.DaemonNames;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandContext.DaemonStarter;
@@ -466,6 +469,8 @@ public final class Program {
             method.equals("POST")
                 ? "{\"Unchanged\":2,\"Settled\":true}"
                 : "{\"Basis\":\"b1\",\"Revision\":0,\"Deployments\":[]}";
+        case "/skep/stacks/shop/variables" -> ModelJson.write(ProjectVariables.none("shop"));
+        case "/skep/whoami" -> ModelJson.write(UserRequests.OPERATOR);
         case "/skep/mount-sources" ->
             "[{\"NodeID\":\"n1\",\"Images\":[{\"Image\":\"%s\"}]}]".formatted(Training.IMAGE);
         default -> responses.getOrDefault(path, "");

@@ -89,7 +89,7 @@ final class LayersTest {
     }
     var needed = new ArrayList<>(List.of("skep.client.ApiClient"));
     for (int i = 0; i < needed.size(); i++) {
-      uses.get(needed.get(i)).stream()
+      uses.getOrDefault(needed.get(i), Set.of()).stream()
           .filter(type -> uses.containsKey(type) && !needed.contains(type))
           .forEach(needed::add);
     }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import skep.base.testing.Checkout;
+import skep.base.testing.SourceTree;
 
 /// A Java file in the main code of a module.
 ///
@@ -14,7 +14,7 @@ import skep.base.testing.Checkout;
 /// @param name the file's name without `.java`
 public record MainSource(String module, String packageName, String name, String text) {
   static final List<MainSource> ALL =
-      Checkout.mainSources().stream().map(MainSource::read).toList();
+      SourceTree.mainSources().stream().map(MainSource::read).toList();
 
   /// The files that have one of the texts. This is far cheaper than a regular expression.
   public static Stream<MainSource> containing(String... texts) {
@@ -22,7 +22,7 @@ public record MainSource(String module, String packageName, String name, String 
   }
 
   private static MainSource read(Path file) {
-    var parts = Checkout.ROOT.relativize(file).toString().split("/src/main/java/");
+    var parts = SourceTree.ROOT.relativize(file).toString().split("/src/main/java/");
     var path = parts[1];
     int slash = path.lastIndexOf('/');
     try {

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.avaje.json.JsonAdapter;
-import io.avaje.jsonb.Jsonb;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.PrintStream;
@@ -77,9 +75,11 @@ final class ClientExampleTest {
 
   /// The module `api` with its libraries.
   private static List<String> classPathOfApi() {
-    return Stream.of(ApiClient.class, Jsonb.class, JsonAdapter.class)
-        .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-        .map(url -> Path.of(URI.create(url.toString())).toString())
+    var api = ApiClient.class.getProtectionDomain().getCodeSource().getLocation();
+    var libraries =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.contains("avaje-json"));
+    return Stream.concat(Stream.of(Path.of(URI.create(api.toString())).toString()), libraries)
         .toList();
   }
 

@@ -23,12 +23,14 @@ import skep.shell.terminal.Console;
 /// A daemon that hangs up in the middle of its response: one line says so, whatever it had sent.
 class DaemonGoneTest {
   private static final String HEAD = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n";
+  private static final String VERSION = HEAD + "Content-Length: 20\r\n\r\n{\"Version\":\"0.10.0\"}";
 
   @TempDir Path directory;
 
   private record Ended(int exit, String out, String err) {}
 
-  /// Runs a command against a daemon that says this much to each call and hangs up.
+  /// Runs a command against a daemon that tells its version, says this much to each other call, and
+  /// hangs up.
   private Ended run(String response, String... words) throws IOException {
     var socket = directory.resolve("s");
     var out = new ByteArrayOutputStream();
@@ -52,8 +54,10 @@ class DaemonGoneTest {
   private static void serve(ServerSocketChannel server, String response) {
     while (server.isOpen()) {
       try (var client = server.accept()) {
-        client.read(ByteBuffer.allocate(8192));
-        client.write(ByteBuffer.wrap(response.getBytes(UTF_8)));
+        var request = ByteBuffer.allocate(8192);
+        client.read(request);
+        boolean asksVersion = UTF_8.decode(request.flip()).toString().startsWith("GET /version ");
+        client.write(ByteBuffer.wrap((asksVersion ? VERSION : response).getBytes(UTF_8)));
       } catch (IOException _) {
         // closed
       }

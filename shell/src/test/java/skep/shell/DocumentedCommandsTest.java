@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.architecture.MainSource;
+import skep.base.testing.SourceTree;
 import skep.base.text.ShellWords;
 import skep.common.UserError;
 import skep.shell.command.Command;
@@ -40,6 +41,7 @@ class DocumentedCommandsTest {
           "curl",
           "docker",
           "export",
+          "git",
           "goaccess",
           "journalctl",
           "man",
@@ -55,8 +57,7 @@ class DocumentedCommandsTest {
   /// Texts of the code that only look like commands.
   private static final List<String> PROSE = List.of("skep node key", "skep swarm from now on");
 
-  private static final List<String> MODULES_WITH_TESTS =
-      List.of("base api ingress core cluster project ssh-bootstrap tui shell lab".split(" "));
+  private static final List<Path> TESTS = SourceTree.testSources();
 
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final Pattern OURS =
@@ -315,8 +316,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
     var faults = new ArrayList<>(build(words));
     for (var word : words) {
       var name = word.replaceFirst("#.*", "");
-      if (name.matches("[A-Z]\\w+Test")
-          && MODULES_WITH_TESTS.stream().noneMatch(module -> hasTest(module, name))) {
+      if (name.matches("[A-Z]\\w+Test") && !hasTest("", name)) {
         faults.add("no test " + name);
       }
     }
@@ -353,11 +353,9 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
     return faults;
   }
 
+  /// @param module empty for any module
   private static boolean hasTest(String module, String name) {
-    try (var files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
-      return files.anyMatch(file -> file.endsWith(name + ".java"));
-    } catch (IOException _) {
-      return false;
-    }
+    return TESTS.stream()
+        .anyMatch(file -> file.startsWith(ROOT.resolve(module)) && file.endsWith(name + ".java"));
   }
 }

@@ -45,7 +45,7 @@ final class TrainingTest {
           .as("rows with their load, over a kept login")
           .contains(
               "bootstrap.relay.MuxConnection",
-              "watch.SwarmUsage$TaskSum",
+              "health.problems.SwarmUsage$TaskSum",
               "tui.screens.OverviewScreen")
           .doesNotContain("shell.context.KeeperProcess", "shell.context.SshLogin");
     }
@@ -58,7 +58,7 @@ final class TrainingTest {
               "shell.project.ProjectAddresses",
               "shell.service.ServiceExec$ExecInput")
           .doesNotContain(
-              "shell.context.KeeperProcess", "shell.context.SshLogin", "client.TcpProbe");
+              "shell.context.KeeperProcess", "shell.context.SshLogin", "protocol.TcpProbe");
     }
   }
 }

@@ -304,7 +304,6 @@ final class DoctorCommand {
       throw e;
     }
     swarm.unread().forEach((part, why) -> notChecked(DoctorCheck.of(part), why));
-    var nodes = List.copyOf(swarm.objects().nodes().values());
     var stored = swarm.health().services().stream().map(ServiceHealth::service).toList();
     var tasks = List.copyOf(swarm.objects().tasks().values());
     return Stream.of(

@@ -19,7 +19,7 @@ import skep.text.Value;
 /// `skep status` with the sample project of `ProjectCheckTest`. `-Dskep.rewrite=true` writes the
 /// golden files again.
 final class StatusCommandTest {
-  private static final Path SAMPLES = Path.of("../api/src/test/resources/status");
+  private static final Path SAMPLES = Path.of("../modules/health/src/test/resources/status");
   private static final Path GOLDEN = Path.of("src/test/resources/status");
 
   /// The responses by path. A sample has only those that differ from the healthy project's.

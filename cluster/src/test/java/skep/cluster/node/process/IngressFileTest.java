@@ -28,8 +28,9 @@ class IngressFileTest {
         """
         {"Version":1,"Routes":[{"Published":{"Port":%d,"Protocol":"tcp"},"ServiceID":"s1",
           "ServiceName":"web","TargetPort":80,"Options":{"HostIPs":["127.0.0.1"]},"Backends":[]}]}
-        """;
-    return ModelJson.read(IngressTable.class, json.formatted(port));
+        """
+            .formatted(port);
+    return ModelJson.read(IngressTable.class, json);
   }
 
   private void save(String name, IngressTable table) throws IOException {

@@ -92,7 +92,7 @@ public final class VersionRule {
 
   /// A new manager's refusal of the `older` managers, which have already stored it as `nodeId`.
   public static String groupRefusal(List<Node> older, String nodeId) {
-    return "this host has not joined: its skep %s needs %s or later on all managers, but %s. On a manager, run `skep node demote %s && skep node rm --force %s`. Then upgrade all managers to %s, and join again"
+    return "this host has not joined: its skep %s needs %s or later on all managers, but %s. On a manager, run `skep node demote %s` and `skep node rm --force %s`. Then upgrade all managers to %s, and join again"
         .formatted(CURRENT, OLDEST, versions(older, true), nodeId, nodeId, OLDEST);
   }
 

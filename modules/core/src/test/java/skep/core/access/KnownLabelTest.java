@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import skep.base.testing.Checkout;
+import skep.base.testing.SourceTree;
 import skep.core.access.KnownLabel.SetBy;
 import skep.health.DifferenceText;
 
@@ -66,7 +66,7 @@ class KnownLabelTest {
   void the_reference_page_agrees_with_the_table() throws IOException {
     var listed =
         Pattern.compile("`(skep\\.[a-z][a-z0-9.-]*)")
-            .matcher(Files.readString(Checkout.ROOT.resolve("docs/reference/labels.md")))
+            .matcher(Files.readString(SourceTree.ROOT.resolve("docs/reference/labels.md")))
             .results()
             .map(found -> found.group(1))
             .toList();
@@ -97,7 +97,7 @@ class KnownLabelTest {
   }
 
   private static List<Path> mainSources() {
-    return Checkout.mainSources().stream()
+    return SourceTree.mainSources().stream()
         .filter(file -> !file.endsWith("KnownLabel.java"))
         .toList();
   }

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import skep.base.testing.Checkout;
+import skep.base.testing.SourceTree;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.Feature;
 
@@ -22,7 +22,7 @@ import skep.model.Feature;
 /// lists them for the current level, and `-Dskep.rewrite=true` replaces it only until its release.
 class StoredFormatTest {
   private static final Path FILE = Path.of("src/test/resources/stored-format.txt");
-  private static final Path RELEASES = Checkout.ROOT.resolve("lab/releases.txt");
+  private static final Path RELEASES = SourceTree.ROOT.resolve("lab/releases.txt");
 
   @Test
   void a_release_takes_one_level() throws IOException {
