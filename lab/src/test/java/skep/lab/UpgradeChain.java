@@ -186,10 +186,11 @@ abstract class UpgradeChain {
   }
 
   private void awaitLevelOf(Release release) {
-    var level = Pattern.compile("\"SkepLevel\":" + release.level() + "\\b");
+    var level = Pattern.compile("\"SkepLevel\": ?" + release.level() + "\\b");
+    var inspect = "skep node inspect $(skep node ls -q)";
     await(
         "all nodes have reported level " + release.level(),
-        () -> level.matcher(skep.socket(1).exchange("GET", "/nodes", "")).results().count() == 3);
+        () -> level.matcher(hosts.sh(1, inspect)).results().count() == 3);
   }
 
   private void backUp(Release release) {
