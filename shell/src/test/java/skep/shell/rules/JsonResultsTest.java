@@ -217,6 +217,8 @@ final class JsonResultsTest {
                     three.breakLink(1, 2);
                     three.breakLink(1, 3);
                     three.breakLink(2, 3);
+                    // A leader that has not stepped down yet may leave the outcome unknown.
+                    three.pass(Duration.ofSeconds(5));
                   });
       assertRelease(spy.run(NO_HOME, line), 6, "not-deployed", 0);
       three.pass(Duration.ofSeconds(30));
