@@ -175,6 +175,7 @@ final class UpgradeTest {
     assertThat(upgraded.ok())
         .contains(
             "quorum %1$d/%1$d".formatted(managers), "%1$d of %1$d nodes ready".formatted(count));
+    assertThat(upgraded.stderr()).doesNotContain("not handed over");
     var restarts =
         upgraded.stderr().lines().filter(line -> line.contains("version.roll ok")).toList();
     assertThat(restarts).as(upgraded.stderr()).hasSize(count);

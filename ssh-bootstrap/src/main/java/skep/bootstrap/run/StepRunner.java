@@ -229,7 +229,9 @@ final class StepRunner {
         "all nodes are healthy before it restarts",
         health -> health.isWholeBut(context.away()));
     note(host, step, "begin");
-    if (context.admin().health(host).isSelfLeader() && context.hosts().size() > 1) {
+    // A worker passes the leader's own status on.
+    var own = context.admin().health(host);
+    if (isManager(host) && own.isSelfLeader() && own.voting().size() > 1) {
       handOver(host);
     }
     announceRestart(host);
