@@ -87,8 +87,7 @@ final class InstallCommand {
     withJava |= RuntimeImage.canReduce(javaHome) && needsRuntime(prefix, javaHome);
     requireNotOlder(arguments.text("--jar"), prefix.resolve(JAR));
     if (prefix.equals(Path.of(DEFAULT_PREFIX))) {
-      // This prefix also has the launcher of a host that bootstrap has set up.
-      requireNotOlder(arguments.text("--jar"), Path.of("/opt/skep/current/skep.jar"));
+      requireSameRelease(arguments.text("--jar"), Path.of("/opt/skep/current/skep.jar"));
     }
     if (arguments.isOn("--dry-run")) {
       texts.keySet().forEach(file -> context.line(prefix.resolve(file).toString()));
@@ -111,6 +110,25 @@ final class InstallCommand {
       context.daemonStarter().startAtBoot(true);
     }
     return Exit.OK;
+  }
+
+  /// The launcher prefers the jar that bootstrap has installed, so another release would never run.
+  ///
+  /// @param given path of the jar to install; empty: of this program
+  static void requireSameRelease(String given, Path bootstrapped) {
+    if (!Files.exists(bootstrapped)) {
+      return;
+    }
+    var present = ProgramJar.version(bootstrapped);
+    try (var jar = ProgramJar.of(given)) {
+      if (!jar.version().equals(present)) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "this host runs skep %s from %s, which bootstrap manages, and would not run skep %s; nothing was changed"
+                .formatted(present, bootstrapped, jar.version()),
+            "upgrade the host with `skep bootstrap apply` of the newer skep");
+      }
+    }
   }
 
   /// @param given path of the jar to install; empty: of this program

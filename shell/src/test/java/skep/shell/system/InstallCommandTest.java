@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.bootstrap.run.RuntimeImage;
 import skep.shell.Commands;
 import skep.shell.FakeApi;
@@ -116,6 +119,18 @@ class InstallCommandTest {
 
     Files.writeString(installed, "");
     assertThat(install(older).exits(4).err()).contains("does not tell its version");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.9.0", "0.12.0"})
+  void a_host_that_bootstrap_manages_takes_no_other_release(String version) throws IOException {
+    var given = jar("given.jar", "one").toString();
+    var other = jar("other.jar", "two", version);
+
+    assertThatThrownBy(() -> InstallCommand.requireSameRelease(given, other))
+        .hasMessageContainingAll("runs skep " + version, "would not run skep 0.11.0");
+    InstallCommand.requireSameRelease(given, jar("same.jar", "three"));
+    InstallCommand.requireSameRelease(given, directory.resolve("absent.jar"));
   }
 
   @Test
