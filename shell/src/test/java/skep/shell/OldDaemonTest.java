@@ -57,9 +57,16 @@ final class OldDaemonTest {
   void a_daemon_before_the_oldest_release_is_refused_before_any_write(String line) {
     assertThat(run(line).exits(1).err())
         .contains(
-            "the daemon runs skep 0.9.0, and this skep " + CURRENT + " needs 0.10.0 or newer",
+            "error: the daemon runs skep 0.9.0, and this skep "
+                + CURRENT
+                + " needs 0.10.0 or newer",
             UPGRADE);
     assertThat(requests).allMatch(request -> request.startsWith("GET "));
+  }
+
+  @Test
+  void doctor_names_the_upgrade() {
+    assertThat(run("doctor").exits(1).out()).contains("runs skep 0.9.0", "skep bootstrap apply");
   }
 
   @Test

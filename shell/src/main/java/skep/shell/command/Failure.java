@@ -5,6 +5,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.common.VersionCheck;
 import skep.shell.terminal.Console;
 import skep.spec.template.Template.TemplateException;
 import skep.text.Failures;
@@ -39,7 +40,8 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
   }
 
   public static Failure of(ApiException error) {
-    return new Failure(Exit.of(error), message(error), error.hint().orElse(""), true);
+    boolean fromDaemon = !VersionCheck.isTooOld(error);
+    return new Failure(Exit.of(error), message(error), error.hint().orElse(""), fromDaemon);
   }
 
   /// A dry run has changed nothing, even if its response was lost.

@@ -133,7 +133,8 @@ final class DoctorCommand {
       exit = Exit.UNREACHABLE;
       findings.add(Finding.fail(DoctorCheck.DAEMON, String.valueOf(e.getMessage()), e.hint()));
     } catch (ApiException e) {
-      findings.add(Finding.fail(DoctorCheck.DAEMON, ApiException.reason(e), "skep info"));
+      var fix = e.hint().orElse("skep info");
+      findings.add(Finding.fail(DoctorCheck.DAEMON, ApiException.reason(e), fix));
     }
     return false;
   }

@@ -218,7 +218,8 @@ final class VersionChecks {
                             .filter(it -> it.versions().contains(newest))
                             .map(Machine::name)
                             .collect(joining(", "))),
-                "run this command with skep %s or newer".formatted(newest)));
+                "run this command with skep %s or newer, and without the --jar of an older one"
+                    .formatted(newest)));
   }
 
   private Optional<HostProblem> oldManagers(SkepVersion version, Set<String> chosen) {

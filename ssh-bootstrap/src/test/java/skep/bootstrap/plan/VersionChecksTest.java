@@ -36,7 +36,7 @@ class VersionChecksTest {
       delimiter = '|',
       textBlock =
           """
-          m1:0.12.0 m2:0.12.0 w3:0.11.0     | X skep 0.11.0 is older than skep 0.12.0 on m1, m2, and skep never installs an older version; run this command with skep 0.12.0 or newer
+          m1:0.12.0 m2:0.12.0 w3:0.11.0     | X skep 0.11.0 is older than skep 0.12.0 on m1, m2, and skep never installs an older version; run this command with skep 0.12.0 or newer, and without the --jar of an older one
           m1:0.11.1                         | X skep 0.11.0 is older than skep 0.11.1 on m1
           m1:0.12.0:off                     | X skep 0.11.0 is older than skep 0.12.0 on m1
           m1:0.11.0 w2:0.12.0:unlisted      | X skep 0.11.0 is older than skep 0.12.0 on w2
