@@ -95,7 +95,6 @@ class MoveFaultsSimulationTest {
 
   @BeforeEach
   void prepare() {
-    cluster.group().loseNoResponses();
     cluster.hosts().values().forEach(host -> host.isCopierSteady = true);
     cluster.onContainerStart((name, _) -> write(host(name)));
     keepWriting();
@@ -288,10 +287,13 @@ class MoveFaultsSimulationTest {
   /// Returns as soon as the request is in the log, so that no phase of a move has passed.
   private void ask(ControlRequest request) {
     var before = facts().lastMove("rows").map(VolumeMove::id);
+    // The test sends each request once, so only the responses to the leader's own writes get lost.
+    cluster.group().loseNoResponses();
     var response = cluster.submit("request " + ++requests, request).orElseThrow();
     await(
         "a response to " + request,
         () -> response.isDone() || !facts().lastMove("rows").map(VolumeMove::id).equals(before));
+    cluster.group().loseSomeResponses();
     if (response.isDone()) {
       assertThat(response).isCompleted();
     }

@@ -59,6 +59,10 @@ final class SimGroup implements SimCluster.Group {
     areResponsesSafe = true;
   }
 
+  void loseSomeResponses() {
+    areResponsesSafe = false;
+  }
+
   /// Everything that was ever committed.
   List<Batch> log() {
     return log;
