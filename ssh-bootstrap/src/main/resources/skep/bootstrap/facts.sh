@@ -115,14 +115,20 @@ installed version "${current#versions/}"
 installed runtime "${current#*-}"
 # The version of the installed program, whether or not its daemon runs. Before 0.11.0, bootstrap wrote no `release`.
 version_of() { SKEP_AOT=0 timeout 25 "$@" --version 2>/dev/null | sed -n 's/^skep version //p'; }
+version_in() { # JAVA_HOME JAR
+  version_of "$1/bin/java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -XX:-UsePerfData -XX:+SuppressFatalErrorMessage -XX:-CreateCoredumpOnCrash -cp "$2" skep.Main
+}
 if [ -s /opt/skep/current/release ]; then say skep.program "$(cat /opt/skep/current/release)"
 elif [ -e /opt/skep/current/skep.jar ]; then
-  say skep.program "$(version_of /opt/skep/current/java/bin/java -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-    -XX:-UsePerfData -XX:+SuppressFatalErrorMessage -XX:-CreateCoredumpOnCrash -cp /opt/skep/current/skep.jar skep.Main)"
+  say skep.program "$(version_in /opt/skep/current/java /opt/skep/current/skep.jar)"
 else # installed by hand or from a package
   program=
   for f in /usr/local/bin/skep /usr/bin/skep; do
     [ -z "$program" ] && grep -qs 'skep[.]Main' $f && program=$(version_of $f)
+  done
+  for f in /usr/local/lib/skep-java "$home"; do # a jar whose launcher is gone
+    [ -z "$program" ] && [ -e /usr/local/lib/skep.jar ] && program=$(version_in "$f" /usr/local/lib/skep.jar)
   done
   if [ -n "$program" ] || [ -e /usr/local/lib/skep.jar ]; then say skep.program "$program"; fi
 fi
