@@ -34,7 +34,7 @@ class UserSimulationTest {
   /// In seed 212, a service that was deployed with a good canary is taken back with a later, bad
   /// one.
   private static final List<Long> SEEDS =
-      List.of(16L, 200L, 203L, 207L, 212L, 217L, 222L, 232L, 1003L, 1044L, 1068L);
+      List.of(16L, 200L, 203L, 205L, 207L, 212L, 217L, 222L, 232L, 520L, 1003L, 1044L, 1068L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
