@@ -466,7 +466,8 @@ public final class LeaderLoop implements Store.Listener {
         service ->
             inputs.stream()
                 .anyMatch(input ->
-                    input instanceof Asked it && Rollbacks.concerns(it.request(), service)));
+                    input instanceof Asked it && Rollbacks.concerns(it.request(), service)),
+ inputs.size() == 1 && inputs.getFirst() instanceof Asked only ? only.author() : Optional.empty());
     var plan = DeploymentKeeper.run(before, draft, dirty, now, pass);
     SupersededCopies.keep(before, draft, now);
     ImageRules.followServices(before, draft, now);
@@ -516,10 +517,15 @@ public final class LeaderLoop implements Store.Listener {
     return List.copyOf(inputs);
   }
 
+  /// Whether the input is a request that may begin a deployment.
   private static boolean isDeployment(LeaderInput input) {
     return input instanceof Asked asked
-        && (asked.request().plain() instanceof ControlRequest.DeployStack
-            || asked.request().plain() instanceof ControlRequest.RollBack);
+        && switch (asked.request().plain()) {
+          case ControlRequest.DeployStack _, ControlRequest.RollBack _ -> true;
+          case ControlRequest.UpdateService update -> update.spec().rules().triesNewVersions();
+          case ControlRequest.UpdateFile update -> update.rollTimeout().isPresent();
+          default -> false;
+        };
   }
 
   /// Applies observations to the draft, and returns the acknowledgements to send after the commit.

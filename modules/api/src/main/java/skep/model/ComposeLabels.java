@@ -42,7 +42,7 @@ public final class ComposeLabels {
       List.of(
           SOURCE,
           HIDES_TEXTS,
-          RolloutLabels.OPEN_PARALLELISM,
+          RolloutLabels.OPEN_PARALLELISM, RolloutLabels.OPEN_FAILURE_ACTION,
           LEAVES_CLUSTER,
           OMITS_BACKUPS,
           UNTRACKED);

@@ -70,12 +70,14 @@ public record Deployment(
   /// What was deployed.
   public enum DeploymentCause {
     FILES,
-    VARIABLES,
+    /// A change of what was deployed, by `env set` or another command. Released clients know no
+    /// other word for it than `variables`.
+    EDIT,
     ROLLBACK;
 
     @Json.Value
     public String wire() {
-      return name().toLowerCase(Locale.ROOT);
+      return this == EDIT ? "variables" : name().toLowerCase(Locale.ROOT);
     }
   }
 
@@ -202,6 +204,11 @@ public record Deployment(
           .or(() -> comparison.flatMap(Comparison::doubtedUntil))
           .or(() -> canary.filter(CanaryProgress::isOpen).flatMap(CanaryProgress::endsAt));
     }
+  }
+
+  /// Whether it has made its revision, and not judged an existing one again.
+  public boolean isOriginal() {
+    return plannedOn != revision;
   }
 
   public boolean isRunning() {

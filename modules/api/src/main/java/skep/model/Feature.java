@@ -18,4 +18,7 @@ public record Feature(String name, int level) {
 
   /// Every node of a running swarm can read this.
   public static final Feature NONE = new Feature("", OLDEST_LEVEL);
+
+  /// See [ServiceRevision.Blame].
+  public static final Feature BLAME = new Feature("the record of a blamed release", LEVEL);
 }

@@ -236,6 +236,11 @@ public record Service(
         : task.spec();
   }
 
+  /// The [#taskEndpoint] as far as a change of it replaces tasks.
+  public List<String> containerPorts() {
+    return containerPorts(taskEndpoint());
+  }
+
   /// What a container has to do with of its service's ports. Under which number the ingress answers
   /// for it, and how, changes without a new container.
   private static List<String> containerPorts(EndpointSpec endpoint) {

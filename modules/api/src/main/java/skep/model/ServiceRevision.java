@@ -1,5 +1,6 @@
 package skep.model;
 
+import java.time.Duration;
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -16,11 +17,11 @@ import skep.model.ClusterObject.Version;
 ///   it
 /// @param spec without registry credentials and the counter of restarts
 /// @param bytes size of the spec as JSON
-/// @param source absent for other changes than those of `skep up` and rollbacks
-/// @param untrusted present until the version has succeeded. The newest revision without it is the
-///   service's last good version
-/// @param bad present if the release that brought this version was left while it was blamed or had
-///   failed. A version that was left with it is also untrusted
+/// @param source absent for changes of services that `skep up` has not deployed, except rollbacks
+/// @param untrusted present until the version has succeeded
+/// @param bad present if skep has blamed this version for failures, or it has inherited such blame
+/// @param blame the details of `bad` for a version of a stack that had succeeded. Without them, the
+///   mark holds for the version's own release, and for later ones until the version is trusted
 @Json
 @RecordBuilder
 public record ServiceRevision(
@@ -34,7 +35,8 @@ public record ServiceRevision(
     @Json.Property("Bytes") int bytes,
     @Json.Property("Source") Optional<RevisionSource> source,
     @Json.Property("Untrusted") Optional<Boolean> untrusted,
-    @Json.Property("Bad") Optional<Boolean> bad)
+    @Json.Property("Bad") Optional<Boolean> bad,
+ @Json.Property("Blame") Optional<Blame> blame)
     implements ClusterObject, ServiceRevisionBuilder.With {
   public static final ObjectKind<ServiceRevision> KIND =
       new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);
@@ -48,6 +50,44 @@ public record ServiceRevision(
     source = Fields.option(source);
     untrusted = Fields.option(untrusted);
     bad = Fields.option(bad);
+    blame = Fields.option(blame);
+  }
+
+  /// Why the releases with a version are no targets of a rollback.
+  ///
+  /// @param release the last release of the stack that has shown the failure. Later ones only
+  ///   inherit the blame
+  /// @param failedAfter how long the version had run before the failure
+  /// @param goodFrom the first release that has outlasted the failure; 0 if none has
+  @Json
+  public record Blame(
+      @Json.Property("Release") long release,
+      @Json.Property("FailedAfter") Duration failedAfter,
+      @Json.Property("GoodFrom") long goodFrom) {}
+
+  public ServiceRevision blamed(Blame why) {
+    return asBad().withBlame(Optional.of(why));
+  }
+
+  /// Whether the mark holds for this release of the stack, which has this version.
+  public boolean isBlamedIn(long release) {
+    return blame
+        .map(it -> it.goodFrom() == 0 || release < it.goodFrom())
+        .orElse(isBad() && (!isTrusted() || release == stackNumber));
+  }
+
+  /// Whether the mark holds for all releases from now on.
+  public boolean isBlamed() {
+    return isBlamedIn(Long.MAX_VALUE);
+  }
+
+  public boolean isGood() {
+    return isTrusted() && !isBlamed();
+  }
+
+  @Override
+  public Feature feature() {
+    return blame.isPresent() ? Feature.BLAME : Feature.NONE;
   }
 
   public boolean isBad() {
@@ -71,7 +111,7 @@ public record ServiceRevision(
   @Override
   public ServiceRevision withSpec(ServiceSpec other) {
     var next = of(serviceId, number, stackNumber, createdAt, other).withSource(source);
-    return (isBad() ? next.asBad() : next).withTrust(isTrusted());
+    return next.withBad(bad).withBlame(blame).withUntrusted(untrusted);
   }
 
   public static ServiceRevision of(

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param judgedAt when its rollout ended; absent while that runs
 /// @param services names of the services that differ from the good release
 /// @param unproven those of them whose rollout has not succeeded
+/// @param inheriting those of them that have an image or a value of an earlier, blamed release
 /// @param brokenUrls those that responded well to the leader before the release, have failed its
 ///   check, and still fail: `https://shop.example`, `port 8080`
 @Json
@@ -25,11 +26,13 @@ public record SuspectRelease(
     @Json.Property("JudgedAt") Optional<Instant> judgedAt,
     @Json.Property("Services") List<String> services,
     @Json.Property("Unproven") List<String> unproven,
+ @Json.Property("Inheriting") List<String> inheriting,
     @Json.Property("BrokenUrls") List<String> brokenUrls) {
   public SuspectRelease {
     judgedAt = Fields.option(judgedAt);
     services = Fields.list(services);
     unproven = Fields.list(unproven);
+ inheriting = Fields.list(inheriting);
     brokenUrls = Fields.list(brokenUrls);
   }
 

@@ -16,8 +16,10 @@ public record RevisionsApi(String noun, String name) {
   }
 
   /// Requests the changes that a rollback would make.
-  public ApiRead<StackChanges> preview(long revision) {
-    return rollbackTo(revision).one(StackChanges.class);
+  ///
+  /// @param isPlain whether the leader refuses the revision unless it is still the last good one
+  public ApiRead<StackChanges> preview(long revision, boolean isPlain) {
+ return rollbackTo(revision).flag("plain", isPlain).one(StackChanges.class);
   }
 
   /// @param urlTimeout how long the rollback's URLs may take to respond

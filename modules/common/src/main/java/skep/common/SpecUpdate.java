@@ -1,5 +1,7 @@
 package skep.common;
 
+import skep.text.GoDuration;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
@@ -65,6 +67,11 @@ public final class SpecUpdate {
   /// Makes the update of a service roll back to its previous spec.
   public SpecUpdate rollingBack() {
     return to(update.with("rollback", "previous"));
+  }
+
+  /// Sets how long the URLs of a release that the update begins may take to respond.
+  public SpecUpdate within(Optional<Duration> timeout) {
+    return to(update.withIfPresent("urlTimeout", timeout.map(GoDuration::format)));
   }
 
   /// If `rolls`, makes the update of a secret or config replace the tasks that use it.

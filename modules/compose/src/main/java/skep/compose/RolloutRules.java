@@ -31,6 +31,9 @@ final class RolloutRules {
     if (!open.isEmpty()) {
       labels.put(RolloutLabels.OPEN_PARALLELISM, ComposeNode.text(open, service.place()));
     }
+    if (deploy.get("update_config").filter(it -> it.text("failure_action").isEmpty()).isPresent()) {
+      labels.put(RolloutLabels.OPEN_FAILURE_ACTION, ComposeNode.text("true", service.place()));
+    }
     if (deploy.text("endpoint_mode").equals("vip")) {
       labels.put(ComposeLabels.ASKS_VIP, ComposeNode.text("true", service.place()));
     }

@@ -15,7 +15,9 @@ public final class UpdateBlame {
   private UpdateBlame() {}
 
   /// Whether the trouble is of a kind that the last update can have caused.
-  public static boolean fitsUpdate(ServiceHealth health) {
+  ///
+  /// @param hasBlamedCode whether an earlier release with its image or a value has failed
+  public static boolean fitsUpdate(ServiceHealth health, boolean hasBlamedCode) {
     var service = health.service();
     // A scheduled job runs long after its update, or was updated to fix the failed run.
     if (service.schedule().isPresent()
@@ -30,7 +32,7 @@ public final class UpdateBlame {
     }
     // After a kill for memory, the limit is the likelier cause.
     return health.trouble().filter(row -> OomText.isFatal(row.task())).isEmpty()
-        || changesImage(service);
+        || hasBlamedCode || changesImage(service);
   }
 
   /// Whether an update that changed the tasks was under way at `time`, or had just completed. The

@@ -1,5 +1,6 @@
 package skep.protocol;
 
+import skep.model.HistoryEntry.Author;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +15,7 @@ import skep.protocol.model.ReleaseState;
 /// An element of `GET /skep/services/{id}/revisions` and `GET /skep/stacks/{name}/revisions`,
 /// oldest first. The last one is current.
 ///
-/// @param changes since the revision before, for people; without values of variables
+/// @param changes since the revision before, for people; without values of variables. For a release that was taken back, they are what it attempted
 /// @param source of a rollback, that of the revision to which it returned
 /// @param deployment the latest of a stack's revision, if it was deployed and that is still kept
 /// @param rollbackTo that revision; 0 if it is no rollback, or equals no revision that is kept
@@ -35,6 +36,48 @@ public record RevisionInfo(
     release = Fields.option(release);
   }
 
+  /// The newest of a stack's releases that was on trial. Its verdict describes what runs.
+  ///
+  /// @param releases oldest first, and at least one
+  public static RevisionInfo lastJudged(List<RevisionInfo> releases) {
+    return releases.reversed().stream()
+        .filter(it -> it.deployment.isPresent() || !it.isMinor())
+        .findFirst()
+        .orElse(releases.getLast());
+  }
+
+  /// See [ReleaseState#isMinor].
+  public boolean isMinor() {
+    return release.filter(ReleaseState::isMinor).isPresent();
+  }
+
+  /// Whether one of a stack's services has got another image.
+  public boolean changesImages() {
+    return changes.stream().anyMatch(change -> change.matches("[^ ]+: Image\\b.*"));
+  }
+
+  /// See [ReleaseState#blamedWith].
+  public long blamedWith() {
+    return release.map(ReleaseState::blamedWith).orElse(0L);
+  }
+
+  /// This release with the deployment that made it, for lists. A repeated `up` changes no row.
+  public RevisionInfo asListed() {
+    var first = release.flatMap(ReleaseState::original).or(() -> deployment);
+    return new RevisionInfo(
+        number, createdAt, changes, source, rollbackTo, first.filter(_ -> !isMinor()), release);
+  }
+
+  /// Who has made it, if that was a command without a commit.
+  public Optional<String> commandAuthor() {
+    return isMinor()
+        ? Optional.of(source.author())
+        : deployment
+            .filter(it -> it.cause() != DeploymentCause.FILES && it.source().commit().isEmpty())
+            .flatMap(Deployment::author)
+            .map(Author::text);
+  }
+
   /// A revision without a verdict counts as succeeded.
   public boolean hasSucceeded() {
     return release
@@ -53,23 +96,36 @@ public record RevisionInfo(
     return number + (source.commit().isEmpty() ? "" : " (" + source.shortCommit() + ")");
   }
 
-  /// See [Deployment#outcome], and whether it has turned out bad since; may be empty.
+  /// See [Deployment#outcome], and what has become known since; may be empty.
   public String outcome() {
-    var verdict = deployment.map(Deployment::outcome).orElse("");
-    return turnedOutBad() ? verdict + (verdict.isEmpty() ? "" : ", ") + "turned out bad" : verdict;
+    var verdict = deployment.map(Deployment::outcome).orElse(isMinor() ? "applied" : "");
+    return verdict.isEmpty() || sequel().isEmpty() ? verdict + sequel() : verdict + ", " + sequel();
+  }
+
+  /// What has become known since the verdict, such as `turned out bad`; may be empty.
+  public String sequel() {
+    boolean hasFailed =
+        deployment.filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED).isPresent();
+    if (turnedOutBad()) {
+      return "turned out bad";
+    } else if (hasFailed) {
+      return hasSucceeded() && takenBack().isEmpty() ? "succeeded later" : "";
+    }
+    return blamedWith() == 0 ? "" : "blamed with " + blamedWith();
   }
 
   /// Whether it is [bad][ReleaseState#isBad], although no verdict says so.
   public boolean turnedOutBad() {
     return release.filter(ReleaseState::isBad).isPresent()
-        && deployment.filter(it -> it.verdict() == DeploymentVerdict.FAILED).isEmpty();
+        && deployment.stream().allMatch(it -> it.verdict() == DeploymentVerdict.SUCCEEDED);
   }
 
   /// One line for people: whether it is a rollback, which services still run it, and its changes.
   ///
   /// @param changed its [#changes] in as many words as there is room for
   public String summary(String changed) {
-    var text = changed;
+    boolean isAttempt = takenBack().isPresent() && !changed.isEmpty();
+    var text = isAttempt ? "tried " + changed : changed;
     if (!serving().isEmpty()) {
       text = "still runs " + String.join(", ", serving()) + (text.isEmpty() ? "" : "; " + text);
     }
@@ -78,7 +134,7 @@ public record RevisionInfo(
     if (!rollback.isEmpty() && !List.of("", source.shortCommit()).contains(tried)) {
       rollback = "%s failed; %s".formatted(tried, rollback);
     }
-    return rollback.isEmpty() || text.isEmpty() ? rollback + text : rollback + ": " + text;
+    return rollback.isEmpty() || text.isEmpty() ? rollback + text : rollback + (isAttempt ? "; " : ": ") + text;
   }
 
   /// What the swarm has taken back by itself. Empty once a later deployment has judged the restored
@@ -86,7 +142,7 @@ public record RevisionInfo(
   public Optional<RevisionSource> takenBack() {
     return deployment
         .filter(it -> source.isRollback() && it.cause() != DeploymentCause.ROLLBACK)
-        .filter(it -> it.changesServices() && it.plannedOn() != number)
+        .filter(it -> it.changesServices() && it.isOriginal())
         .filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
         .map(Deployment::source);
   }

@@ -1,5 +1,6 @@
 package skep.spec;
 
+import skep.model.PortConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -205,6 +206,17 @@ public record ServiceSetting(SettingKind kind, String key, Value value) {
           default -> item;
         };
     return new ServiceSetting(kind, key, value);
+  }
+
+  /// Whether the setting with this name is the route or the label that a service has as `label`.
+  public static boolean isOfLabel(String name, String label) {
+    var kind = label.startsWith(RouteLabels.PREFIX) ? SettingKind.ROUTE : SettingKind.LABEL;
+    return ofLabel(kind, label, Value.nothing()).filter(it -> it.name().equals(name)).isPresent();
+  }
+
+  /// Whether the setting with this name is that port.
+  public static boolean isOfPort(String name, PortConfig port) {
+    return ofItem(SettingKind.PORT, JsonText.read(ModelJson.write(port))).name().equals(name);
   }
 
   /// The label that a route or a label is.

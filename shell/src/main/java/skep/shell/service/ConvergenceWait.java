@@ -1,5 +1,7 @@
 package skep.shell.service;
 
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +27,7 @@ import skep.shell.command.CommandContext;
 import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;
 
-/// Waits until one service is what its spec asks for. Unlike Docker's, this wait ends.
+/// Waits until one service is what its spec asks for, in Docker's words. Unlike Docker's, this wait ends. If the leader judges the change, it ends with that verdict.
 public final class ConvergenceWait {
   public static final Option DETACH =
       Option.flag(
@@ -45,7 +47,9 @@ public final class ConvergenceWait {
 
   private final CommandContext context;
   private final String name;
-  private final RolloutWatch watch;
+  private final String id;
+ private final RolloutWatch watch;
+ private final VisitorWait visitors;
   private final ProgressScreen screen;
   private final RolloutText text;
   private final Instant began;
@@ -55,9 +59,11 @@ public final class ConvergenceWait {
   private boolean wasStable;
 
   private ConvergenceWait(
-      CommandContext context, Arguments arguments, String name, RolloutWatch watch) {
-    this.context = context;
-    this.name = name;
+      CommandContext context, Arguments arguments, AwaitedService service, RolloutWatch watch) {
+ this.context = context;
+ this.name = service.name();
+ this.id = service.id();
+ this.visitors = new VisitorWait(context, true, arguments.duration("--timeout"));
     this.watch = watch;
     this.began = context.pacer().now();
     this.screen =
@@ -83,15 +89,16 @@ public final class ConvergenceWait {
   static Exit run(
       CommandContext context, Arguments arguments, AwaitedService service, RolloutGoal goal) {
     try (var watch =
-        RolloutWatch.ofServices(context.api(), context.pacer(), List.of(service), goal)) {
-      var wait = new ConvergenceWait(context, arguments, service.name(), watch);
+        service.deployment()
+            .map(id -> RolloutWatch.ofDeployment(context.api(), context.pacer(), id))
+            .orElseGet(() -> RolloutWatch.ofServices(context.api(), context.pacer(), List.of(service), goal))) {
+      var wait = new ConvergenceWait(context, arguments, service, watch);
       var farewell =
           "Operation continuing in background.\nUse `skep service ps %s` to check progress."
               .formatted(service.id());
       try {
         var exit =
-            asLongAs(context, arguments)
-                .until(context, farewell, wait::poll, () -> wait.late(arguments));
+            asLongAs(context, arguments).extendedWhile(wait.visitors::isAhead).until(context, farewell, wait::poll, () -> wait.late(arguments));
         if (exit == Exit.OK) {
           watch.rows().forEach(wait.text::warnOfResult);
           var volumes = new VolumeClient(context);
@@ -104,8 +111,14 @@ public final class ConvergenceWait {
     }
   }
 
+  /// The row of this wait's service. A deployment lacks it if the service has not changed.
+  private Optional<RolloutRow> own() {
+    var rows = watch.rows();
+    return rows.stream().filter(row -> row.rollout().id().equals(id)).findFirst().or(() -> rows.stream().findFirst());
+  }
+
   private Exit late(Arguments arguments) {
-    var last = watch.rows().stream().findFirst().flatMap(RolloutRow::health);
+    var last = own().flatMap(RolloutRow::health);
     last.map(RolloutText::errors).orElse(List.of()).forEach(context::warn);
     last.ifPresent(text::sayLastWords);
     var timeout = timeout(arguments);
@@ -131,7 +144,33 @@ public final class ConvergenceWait {
     if (!text.refresh(watch)) {
       return false;
     }
-    var row = watch.rows().getFirst();
+    var row = own().orElseThrow();
+    var release = watch.deployment();
+    release.ifPresent(visitors::observe);
+    boolean isOpen = release.filter(Deployment::isRunning).isPresent();
+    if (row.rollout().phase() == RolloutPhase.SUCCEEDED && isOpen) {
+      var verifying = row.rollout().withPhase(RolloutPhase.VERIFYING);
+      row = new RolloutRow(verifying.withStableSince(Optional.of(Instant.EPOCH)), row.judge());
+    } else if (!row.rollout().phase().isFailure() && !isOpen) {
+      release.ifPresent(this::requireSuccess);
+    }
+    return poll(row, isOpen);
+  }
+
+  /// Fails with a release in which the URLs or another service have failed.
+  private void requireSuccess(Deployment release) {
+    var service = own().flatMap(RolloutRow::health).map(ServiceHealth::service);
+    visitors.finish(release, hint -> RollbackAdvice.addTo(context, service, hint));
+    if (release.verdict() != DeploymentVerdict.SUCCEEDED) {
+      throw new UserError(
+          Exit.FAILED,
+          "release %d of %s: %s: %s".formatted(release.revision(), release.stack(), release.outcome(), release.reason()),
+          RollbackAdvice.addTo(context, service, "see `skep releases -p %s`".formatted(release.stack())));
+    }
+  }
+
+  /// @param isOpen whether the leader's verdict is still to come
+  private boolean poll(RolloutRow row, boolean isOpen) {
     var rollout = row.rollout();
     var table = context.console().table();
     table.ifPresent(live -> live.put(RolloutSteps.row(row)));
@@ -151,8 +190,10 @@ public final class ConvergenceWait {
       isRollbackShown = true;
     }
     text.warnOfOrder(health);
-    if (rollout.phase().isFailure()) {
-      text.explainFailure(row);
+    if (rollout.phase().isFailure() && isOpen) {
+ return false;
+ } else if (rollout.phase().isFailure()) {
+ text.explainFailure(row);
       var message = table.isPresent() ? RolloutSteps.failure(row) : rollout.reason();
       var hint = RolloutSteps.hint(context.console(), row);
       throw new UserError(
@@ -173,10 +214,10 @@ public final class ConvergenceWait {
   /// counts only when the node has looked again.
   private void requireNotTakenOver(ServiceHealth health) {
     var blocked = ForeignContainers.blockedTask(health);
-    var id = Optional.of(blocked.map(row -> row.task().id()).orElse(""));
-    firstBlockedId = firstBlockedId.or(() -> id);
+    var task = Optional.of(blocked.map(row -> row.task().id()).orElse(""));
+ firstBlockedId = firstBlockedId.or(() -> task);
     if (blocked.isPresent()
-        && (!id.equals(firstBlockedId) || context.pacer().now().isAfter(began.plus(NODE_RETRY)))) {
+        && (!task.equals(firstBlockedId) || context.pacer().now().isAfter(began.plus(NODE_RETRY)))) {
       throw new UserError(
           Exit.FAILED,
           name + " does not start: " + ForeignContainers.cause(blocked.get()),

@@ -1,5 +1,7 @@
 package skep.shell.service;
 
+import skep.common.VersionConflicts;
+import skep.common.ServicesApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -57,7 +59,7 @@ public record RevisionCommands(String noun) {
   }
 
   private Exit runList(CommandContext context, Arguments arguments) {
-    var revisions = list(context, arguments.positional(0));
+    var revisions = list(context, arguments.positional(0)).stream().map(RevisionInfo::asListed).toList();
     if (noun.equals("stack") && OutputFlags.isScreen(context.console(), arguments)) {
       int width = OutputFlags.screenWidth(context.console());
       OutputFlags.list(
@@ -76,7 +78,7 @@ public record RevisionCommands(String noun) {
             .column(
                 "Created", each -> HumanTime.of(Duration.between(each.createdAt(), now)) + " ago")
             .column("Commit", each -> each.source().shortCommit())
-            .column("Author", each -> each.source().author());
+            .column("Author", each -> each.commandAuthor().orElse(each.source().author()));
     if (noun.equals("stack")) {
       listing =
           listing
@@ -151,6 +153,11 @@ public record RevisionCommands(String noun) {
   ///
   /// @return the leader's response
   public StackChanges rollBack(CommandContext context, Arguments arguments) {
+    // The leader may blame the chosen release when it is asked for the preview.
+    return VersionConflicts.retried(() -> chooseAndRollBack(context, arguments));
+  }
+
+  private StackChanges chooseAndRollBack(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     var revisions = noun.equals("stack") ? list(context, name) : List.<RevisionInfo>of();
     var running =
@@ -174,7 +181,11 @@ public record RevisionCommands(String noun) {
             ? heading(context, name, number, revisions)
             : "Returning %s to %s %d:".formatted(name, word, number);
     var api = new RevisionsApi(noun, name);
-    var preview = context.get(api.preview(number));
+    boolean isPlain = !arguments.has(TO.name());
+ var preview = context.get(api.preview(number, isPlain));
+ if (isPlain) {
+ explainChoice(context, number, revisions);
+ }
     Consumer<String> warn = text -> context.warn("warning: " + text);
     preview.warnings().forEach(warn);
     if (preview.changes().isEmpty()) {
@@ -204,6 +215,24 @@ public record RevisionCommands(String noun) {
         StepExecutor.deploy(context, write.ignoringClusters(ClusterWaits.isOverridden(arguments)));
     changes.warnings().stream().filter(it -> !preview.warnings().contains(it)).forEach(warn);
     return changes;
+  }
+
+  /// Says which blamed releases a plain rollback passes over, and whether it keeps the images.
+  private static void explainChoice(CommandContext context, long target, List<RevisionInfo> all) {
+    var later = all.stream().filter(it -> it.number() > target).toList();
+    for (var release : later.reversed().stream().skip(1).toList()) {
+      if (release.release().filter(ReleaseState::isBad).isPresent()) {
+        context.warn("note: passing over release %d, which skep has blamed for failures".formatted(release.number()));
+      } else if (release.blamedWith() != 0) {
+        context.warn("note: passing over release %d, which has an image or a value of the blamed release %d".formatted(release.number(), release.blamedWith()));
+      }
+    }
+    var withImages = all.reversed().stream().filter(it -> it.changesImages() && it.takenBack().isEmpty()).findFirst();
+    all.reversed().stream()
+        .filter(it -> withImages.filter(last -> it.number() < last.number() && last.number() <= target).isPresent())
+        .filter(it -> it.hasSucceeded() && it.takenBack().isEmpty())
+        .findFirst()
+        .ifPresent(other -> context.warn("note: release %d has the images that run now; `--to %d` returns to the last good release with others".formatted(target, other.number())));
   }
 
   /// @param release the release that the rollback will restore, or empty after the rollback of a
@@ -288,8 +317,12 @@ public record RevisionCommands(String noun) {
   ///
   /// @param service as it was before
   static void reportPrevious(CommandContext context, Service service) {
-    service.previousSpec().stream()
-        .map(previous -> SpecDifference.of(service.spec(), previous, id -> id))
+    // The leader passes over a blamed version of a service of `skep up`.
+    var returned =
+        service.rules().triesNewVersions()
+            ? Optional.of(context.get(ServicesApi.get(service.id())).spec())
+            : service.previousSpec();
+    returned.stream().map(previous -> SpecDifference.of(service.spec(), previous, id -> id))
         .flatMap(lines -> DifferenceText.of(lines).stream())
         .forEach(change -> context.warn("rolling back " + context.console().difference(change)));
   }

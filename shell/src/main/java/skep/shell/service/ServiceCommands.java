@@ -213,7 +213,7 @@ public final class ServiceCommands {
 
   private static Exit runUpdate(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    var write = ServiceWrite.read(context, name);
+    var write = ServiceWrite.read(context, name).within(arguments);
     var edit = new ServiceSpecEdit(arguments, context.console().environment());
     var networks = new ServiceNetworks(context);
     var spec = edit.updated(networks.named(write.spec(), arguments));
@@ -275,14 +275,15 @@ public final class ServiceCommands {
   private static Exit runRollback(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
     if (arguments.has(RevisionCommands.TO.name())) {
-      var changes = new RevisionCommands("service").rollBack(context, arguments).changes();
-      if (changes.isEmpty()) {
+      var result = new RevisionCommands("service").rollBack(context, arguments);
+ if (result.changes().isEmpty()) {
         return Exit.OK;
       }
       warnOfVariables(context, ServiceWrite.read(context, name).service());
-      return await(context, arguments, AwaitedService.changed(changes.getFirst().id(), name));
+      var awaited = AwaitedService.changed(result.changes().getFirst().id(), name);
+ return await(context, arguments, awaited.withDeployment(result.deployment()));
     }
-    var write = ServiceWrite.read(context, name);
+    var write = ServiceWrite.read(context, name).within(arguments);
     var awaited = write.rollBack();
     RevisionCommands.reportPrevious(context, write.service());
     warnOfVariables(context, write.service());

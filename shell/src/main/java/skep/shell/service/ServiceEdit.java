@@ -69,7 +69,7 @@ final class ServiceEdit {
           "an editor needs a terminal; nothing was changed",
           "in scripts: skep service update " + name);
     }
-    var write = ServiceWrite.read(context, name);
+    var write = ServiceWrite.read(context, name).within(arguments);
     var before = JsonText.writeIndented(write.spec()) + "\n";
     AwaitedService awaited;
     try {

@@ -1,5 +1,6 @@
 package skep.shell.service;
 
+import skep.model.ServiceRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,6 +172,11 @@ public final class ServiceSpecEdit {
     spec = updates(spec, ScalarFlag.ROLLBACK, "RollbackConfig");
     spec = withChosenParallelism(spec, "--update-parallelism", RolloutLabels.OF_UPDATES);
     spec = withChosenParallelism(spec, "--rollback-parallelism", RolloutLabels.OF_ROLLBACKS);
+    if (arguments.has("--update-failure-action")) {
+      spec = SpecJson.withoutLabels(spec, RolloutLabels.OPEN_FAILURE_ACTION::equals);
+    } else if (spec.get("UpdateConfig").isPresent() && !before.get("UpdateConfig").isPresent() && ServiceRules.areStated(spec.get("Labels").fields())) {
+      spec = SpecJson.withLabel(spec, RolloutLabels.OPEN_FAILURE_ACTION, "true");
+    }
     if (arguments.has("--entrypoint")) {
       var words =
           arguments.parsed("--entrypoint", arguments.text("--entrypoint"), ShellWords::split);

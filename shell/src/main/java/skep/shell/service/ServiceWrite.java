@@ -1,5 +1,6 @@
 package skep.shell.service;
 
+import skep.shell.command.Arguments;
 import skep.client.ServiceCreated.ServiceUpdated;
 import skep.common.ServicesApi;
 import skep.common.SpecUpdate;
@@ -25,6 +26,11 @@ record ServiceWrite(CommandContext context, Service service, SpecUpdate stored) 
     return created.id();
   }
 
+  /// Gives the URLs of a release as much time as the command waits.
+  ServiceWrite within(Arguments arguments) {
+    return new ServiceWrite(context, service, stored.within(arguments.duration("--timeout")));
+  }
+
   Value spec() {
     return stored.spec();
   }
@@ -45,6 +51,6 @@ record ServiceWrite(CommandContext context, Service service, SpecUpdate stored) 
     var updated = ModelJson.read(ServiceUpdated.class, response.isBlank() ? "{}" : response);
     updated.warnings().forEach(context::warn);
     var written = updated.specVersion().filter(version -> !version.equals(service.specVersion()));
-    return new AwaitedService(service.id(), service.name(), written.isPresent(), written);
+    return new AwaitedService(service.id(), service.name(), written.isPresent(), written, updated.deployment());
   }
 }

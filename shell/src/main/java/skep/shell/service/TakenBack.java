@@ -34,21 +34,23 @@ final class TakenBack {
   /// @throws UserError if that release does not come up, since an older one is no likely cure
   static Optional<RevisionInfo> runningGood(
       CommandContext context, String stack, List<RevisionInfo> revisions) {
-    var last = revisions.getLast();
+    var judged = RevisionInfo.lastJudged(revisions);
+    // The rollback may have joined a small change that came during the release.
+    var last = revisions.reversed().stream().filter(it -> it.number() >= judged.number() && it.rollbackTo() != 0).findFirst().orElse(judged);
     var good =
         revisions.stream()
             .filter(revision -> revision.number() == last.rollbackTo() && revision.hasSucceeded())
             .findFirst();
-    boolean isAutomatic =
-        last.deployment()
-            .filter(it -> it.cause() != DeploymentCause.ROLLBACK)
+    var deployment = judged.deployment();
+ boolean isAutomatic =
+        deployment.filter(it -> it.cause() != DeploymentCause.ROLLBACK)
             .filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
             .isPresent();
     if (good.isEmpty() || !isAutomatic) {
       return Optional.empty();
     }
     var now = context.pacer().now();
-    var end = last.deployment().flatMap(Deployment::endedAt).orElse(now);
+    var end = deployment.flatMap(Deployment::endedAt).orElse(now);
     if (!end.plus(AFTERMATH).isAfter(now) && fails(context, stack)) {
       return Optional.empty();
     }

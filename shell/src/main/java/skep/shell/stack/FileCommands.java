@@ -188,7 +188,7 @@ public record FileCommands(String noun) {
     if (arguments.positionals().size() == 2) {
       spec = spec.with("Data", data(context, arguments.positional(1)));
     }
-    update.rolling(isRolled).send(context, spec);
+    var response = update.rolling(isRolled).within(arguments.duration("--timeout")).send(context, spec);
     context.line(name);
     StoredFile file = context.get(api().get(name));
     if (file instanceof StoredFile.Secret && arguments.positionals().size() == 2) {
@@ -204,12 +204,14 @@ public record FileCommands(String noun) {
                 .formatted(String.join(", ", volumes), name));
       }
     }
-    var users = new TreeMap<String, String>();
+    var deployments = JsonText.read(response.isBlank() ? "{}" : response).fields();
+ var users = new TreeMap<String, AwaitedService>();
     var behind = new TreeSet<String>();
     for (var service : context.get(ServicesApi.list())) {
       for (var use : service.spec().taskTemplate().containerSpec().files()) {
         if (use.id().equals(file.id())) {
-          users.put(service.name(), service.id());
+          var deployment = Optional.ofNullable(deployments.get(service.stack())).map(Value::text);
+ users.put(service.name(), AwaitedService.changed(service.id(), service.name()).withDeployment(deployment));
           if (!use.dataId().equals(file.versionId())) {
             behind.add(service.name());
           }
@@ -222,10 +224,8 @@ public record FileCommands(String noun) {
               .formatted(String.join(", ", behind), noun, name));
     }
     if (isRolled && !arguments.isOn("--detach")) {
-      for (var service : users.entrySet()) {
-        var waited =
-            ConvergenceWait.run(
-                context, arguments, AwaitedService.changed(service.getValue(), service.getKey()));
+      for (var service : users.values()) {
+ var waited = ConvergenceWait.run(context, arguments, service);
         if (waited != Exit.OK) {
           return waited;
         }

@@ -1,5 +1,6 @@
 package skep.shell.stack;
 
+import skep.shell.service.VisitorWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package skep.cluster.sim;
 
+import skep.cluster.api.services.BlameRecorder;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -90,7 +91,8 @@ final class VirtualManager extends SimManager implements Store.Listener {
             loop, store, leader, tasks, ids, dispatcher::ingressServed, dispatcher::sideCounts)
         .start();
     dispatcher.contacts().start(api::reportOf);
-    new BackupScheduler(loop, this, leader::isReady, ids).start();
+    BlameRecorder.start(loop, this, leader::isReady);
+ new BackupScheduler(loop, this, leader::isReady, ids).start();
     new LoginScheduler(loop, this, leader::isReady, ids).start();
   }
 

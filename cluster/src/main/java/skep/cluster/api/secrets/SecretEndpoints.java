@@ -1,5 +1,10 @@
 package skep.cluster.api.secrets;
 
+import skep.model.Service;
+import java.util.TreeMap;
+import skep.core.deployments.Deployments;
+import skep.cluster.api.services.BlameRecorder;
+import skep.cluster.api.services.StackEndpoints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -68,8 +73,28 @@ public final class SecretEndpoints {
     long version = call.version(kind.word());
     var before = Lookup.find(writes.manager().state(), kind, call.id());
     var spec = call.body(FileSpec.class, Optional.of(before.spec()));
-    var request = new ControlRequest.UpdateFile(kind, call.id(), version, spec, call.flag("roll"));
-    return writes.submit(call, request, _ -> ApiResponse.empty(200));
+    var roll = Optional.of(StackEndpoints.urlTimeout(call)).filter(_ -> call.flag("roll"));
+    var request = new ControlRequest.UpdateFile(kind, call.id(), version, spec, roll);
+    if (roll.isEmpty()) {
+      return writes.submit(call, request, _ -> ApiResponse.empty(200));
+    }
+    var stacks =
+        writes.manager().state().services().values().stream()
+            .filter(it -> it.uses().contains(before.id()) && !it.stack().isEmpty())
+            .map(Service::stack)
+            .distinct()
+            .toList();
+    return BlameRecorder.record(writes.manager(), it -> stacks.contains(it.stack()))
+        .thenCompose(_ -> writes.submit(call, request, _ -> rolled(writes.manager().state(), call, stacks)));
+  }
+
+  /// Responds with the ids of the deployments that the roll has begun, by their stacks.
+  private static ApiResponse rolled(ClusterState state, Call call, List<String> stacks) {
+    var ids = new TreeMap<String, Value>();
+    for (var stack : stacks) {
+      Deployments.begunBy(state, stack, call.requestId()).ifPresent(it -> ids.put(stack, Value.of(it.id())));
+    }
+    return ApiResponse.rawJson(200, JsonText.write(new Value.Fields(ids)));
   }
 
   private static CompletableFuture<ApiResponse> removeFile(

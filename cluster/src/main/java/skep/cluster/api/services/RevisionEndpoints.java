@@ -1,5 +1,8 @@
 package skep.cluster.api.services;
 
+import skep.core.requests.Lookup;
+import skep.cluster.api.ManagerAccess;
+import java.util.concurrent.CompletableFuture;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.cluster.api.ApiResponse;
@@ -54,24 +57,23 @@ public final class RevisionEndpoints {
             path + "/rollback",
             WorkerAccess.FULL,
             new Answerer.Leader((manager, call) ->
-                ClusterWrites.limited(manager.preview(call, request(call, isStack, 0)))
+                ClusterWrites.limited(recordBlame(manager, call, isStack).thenCompose(_ -> manager.preview(call, request(call, isStack))))
                     .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
         Route.write(
             "POST",
             path + "/rollback",
             (writes, call) ->
-                RollbackBlame.read(writes.manager(), call.id(), isStack)
-                    .thenCompose(blamedAt ->
+                recordBlame(writes.manager(), call, isStack).thenCompose(_ ->
                         writes.submit(
                             call,
-                            request(call, isStack, blamedAt),
+                            request(call, isStack),
                             json -> ApiResponse.rawJson(200, json)))));
   }
 
   private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
     var history = Rollbacks.history(reads.state(), call.id(), isStack);
     var stack = Owners.stackOf(history.members().getFirst().getLast().spec());
-    var deployments = isStack ? Deployments.of(reads.state(), call.id()) : List.<Deployment>of();
+    
     boolean showsTexts = call.caller().has(UserRole.DEPLOY, stack);
     var numbers = history.numbers();
     var states = isStack ? new Releases(history).states() : List.<ReleaseState>of();
@@ -89,20 +91,23 @@ public final class RevisionEndpoints {
                             (old, now) -> ChangeRecorder.difference(reads.state(), old, now)),
                     history.source(number),
                     history.rollbackTarget(number),
-                    deployments.reversed().stream()
-                        .filter(deployment -> deployment.revision() == number)
-                        .findFirst(),
+                    history.deployments(number).reversed().stream().findFirst(),
                     states.stream().skip(numbers.indexOf(number)).findFirst()))
             .toList());
   }
 
-  private static ControlRequest request(Call call, boolean isStack, long blamedAt) {
+  private static CompletableFuture<Void> recordBlame(ManagerAccess manager, Call call, boolean isStack) {
+    return isStack
+        ? BlameRecorder.record(manager, call.id())
+        : BlameRecorder.record(manager, Lookup.service(manager.state(), call.id()));
+  }
+
+  private static ControlRequest request(Call call, boolean isStack) {
     return new ControlRequest.RollBack(
         call.id(),
         isStack,
         number(call, "to"),
-        StackEndpoints.urlTimeout(call),
-        blamedAt,
+        StackEndpoints.urlTimeout(call), isStack && call.flag("plain"),
         StackEndpoints.ignoresClusters(call));
   }
 

@@ -1,5 +1,9 @@
 package skep.cluster.api.services;
 
+import skep.model.Deployment;
+import skep.core.deployments.Deployments;
+import skep.core.revisions.ReturnedSpecs;
+import skep.core.requests.Rollbacks;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -85,54 +89,42 @@ public final class ServiceEndpoints {
     long version = call.version("service");
     boolean isRollback = isRollback(call);
     var service = Lookup.service(writes.manager().state(), call.id());
-    var spec =
-        isRollback
-            ? previousSpec(service, call.id())
-            : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
-    var warnings = new ArrayList<>(RouteRules.warnings(writes.manager().state(), spec));
-    if (!isRollback) {
-      warnings.addAll(KeptBackups.of(service.spec()).warnings(List.of(spec)));
-      return update(
-          writes,
-          call,
-          service,
-          new ControlRequest.UpdateService(call.id(), version, spec),
-          warnings);
-    }
-    BadReleases.warning(writes.manager().state(), service, spec).ifPresent(warnings::add);
-    warnings.addAll(DatabasePorts.rollbackWarnings(service.spec(), spec));
-    return RollbackBlame.read(writes.manager(), call.id(), false)
-        .thenApply(
-            blamedAt -> new ControlRequest.UpdateService(call.id(), version, spec, true, blamedAt))
-        .thenCompose(request -> update(writes, call, service, request, warnings));
+    var recorded =
+        isRollback || (service.rules().triesNewVersions() && !call.flag("dryRun"))
+            ? BlameRecorder.record(writes.manager(), service)
+            : CompletableFuture.completedFuture(null);
+    return recorded.thenCompose(_ -> update(writes, call, service, version, isRollback));
   }
 
   private static CompletableFuture<ApiResponse> update(
-      ClusterWrites writes,
-      Call call,
-      Service service,
-      ControlRequest.UpdateService request,
-      List<String> warnings) {
-    var before = writes.manager().state();
-    return withDataWarnings(writes, call, service.withSpec(request.spec()), warnings)
+      ClusterWrites writes, Call call, Service service, long version, boolean isRollback) {
+    var state = writes.manager().state();
+    var warnings = new ArrayList<String>();
+    var spec =
+        isRollback
+            ? Rollbacks.previous(state, service, call.id(), warnings)
+            : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
+    warnings.addAll(RouteRules.warnings(state, spec));
+    if (isRollback) {
+      warnings.addAll(DatabasePorts.rollbackWarnings(service.spec(), spec));
+      ReturnedSpecs.warnings(state, spec, service.spec()).forEach(warnings::add);
+      BadReleases.leaving(state, List.of(service)).ifPresent(warnings::add);
+    } else {
+      warnings.addAll(KeptBackups.of(service.spec()).warnings(List.of(spec)));
+    }
+    var request =
+        new ControlRequest.UpdateService(call.id(), version, spec, isRollback, StackEndpoints.urlTimeout(call));
+    return withDataWarnings(writes, call, service.withSpec(spec), warnings)
         .thenCompose(all ->
-            writes.submit(
-                call,
-                request,
-                all,
-                id -> {
-                  var after = writes.manager().state();
-                  var written = after.service(id).map(Service::specVersion);
-                  var told = new ArrayList<>(all);
-                  if (request.blamedAt() > 0) {
-                    BadReleases.newMark(before, after, service).ifPresent(told::add);
-                  }
-                  return ApiResponse.json(
-                      200,
-                      call.isForDocker()
-                          ? new ServiceUpdated(told, Optional.empty())
-                          : new ServiceUpdated(told, written));
-                }));
+            writes.submit(call, request, all, id -> updated(writes.manager().state(), call, id, all)));
+  }
+
+  /// Tells skep's clients what to wait for.
+  private static ApiResponse updated(ClusterState state, Call call, String id, List<String> warnings) {
+    var written = state.service(id).filter(_ -> !call.isForDocker());
+    var deployment = written.flatMap(it -> Deployments.begunBy(state, it.stack(), call.requestId()));
+    return ApiResponse.json(
+        200, new ServiceUpdated(warnings, written.map(Service::specVersion), deployment.map(Deployment::id)));
   }
 
   private static boolean isRollback(Call call) {
@@ -155,13 +147,7 @@ public final class ServiceEndpoints {
         .orElse(spec);
   }
 
-  private static ServiceSpec previousSpec(Service service, String name) {
-    return service
-        .previousSpec()
-        .orElseThrow(() ->
-            ControlException.rpc(
-                Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name)));
-  }
+  
 
   private static ApiResponse list(ClusterReads reads, Call call) {
     return call.list(reads.matching(Service.KIND, call).map(each -> shown(reads, call, each)));

@@ -179,7 +179,7 @@ public final class StackEndpoints {
 
   /// Returns how long the leader waits for the stack's URLs to respond well, or zero if the request
   /// asks for no check of the URLs.
-  static Duration urlTimeout(Call call) {
+  public static Duration urlTimeout(Call call) {
     try {
       var timeout = call.request().query("urlTimeout").map(GoDuration::parse).orElse(Duration.ZERO);
       if (timeout.isNegative()) {
@@ -199,19 +199,15 @@ public final class StackEndpoints {
 
   /// Deploys the networks, secrets, configs and services in the request body as one stack, and
   /// responds with the list of changes.
-  ///
-  /// Before a real deployment, this method asks whether a current problem is blamed on the running
-  /// release. The leader needs the answer to mark that release as bad.
+  
   private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
     var document = call.body(StackDocument.class);
     return call.flag("dryRun")
-        ? deployStack(writes, call, document, 0)
-        : RollbackBlame.read(writes.manager(), call.id(), true)
-            .thenCompose(blamedAt -> deployStack(writes, call, document, blamedAt));
+        ? deployStack(writes, call, document) : BlameRecorder.record(writes.manager(), call.id()).thenCompose(_ -> deployStack(writes, call, document));
   }
 
   private static CompletableFuture<ApiResponse> deployStack(
-      ClusterWrites writes, Call call, StackDocument document, long blamedAt) {
+      ClusterWrites writes, Call call, StackDocument document) {
     var request =
         new ControlRequest.DeployStack(
             call.id(),
@@ -231,7 +227,6 @@ public final class StackEndpoints {
                 new VisitorTerms(urlTimeout(call), call.flag("takeBack")),
                 call.flag("edit"),
                 document.images(),
-                blamedAt,
                 ignoresClusters(call)));
     var before = writes.manager().state();
     var changes =

@@ -1,5 +1,6 @@
 package skep.cluster.node.manager;
 
+import skep.cluster.api.services.BlameRecorder;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -281,7 +282,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               dispatcher::ingressServed,
               dispatcher::sideCounts)
           .start();
-      new QuorumNotifier(managerLoop, store, webhook).start();
+      BlameRecorder.start(managerLoop, this, leader::isReady);
+ new QuorumNotifier(managerLoop, store, webhook).start();
       reports =
           new GroupReports(
               this,

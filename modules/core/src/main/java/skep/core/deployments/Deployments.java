@@ -1,5 +1,7 @@
 package skep.core.deployments;
 
+import skep.core.revisions.RevisionHistory;
+import skep.core.revisions.RevisionLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,8 +41,8 @@ import skep.text.Hashes;
 
 /// Begins and reads the deployments of stacks. [DeploymentKeeper] judges them.
 public final class Deployments {
-  /// For each stack, as many as a service has revisions.
-  public static final int COUNT_MAX = RevisionKeeper.COUNT_MAX;
+  /// For each stack, besides those that run or have made one of its kept releases.
+  public static final int COUNT_MAX = RevisionLimits.COUNT_MAX;
 
   /// How long the verdicts of a removed stack stay, for clients that have lost their connection.
   private static final Duration AFTER_REMOVAL = Duration.ofHours(1);
@@ -133,7 +135,7 @@ public final class Deployments {
         return same.map(Deployment::id);
       }
     }
-    boolean isOfAll = request.cause() != DeploymentCause.FILES && !changed.isEmpty();
+    boolean isOfAll = request.coversAll() && !changed.isEmpty();
     var covered =
         members.stream()
             .filter(it -> isOfAll || named.contains(it.name()) || changed.contains(it.id()))
@@ -200,8 +202,10 @@ public final class Deployments {
   }
 
   /// What a request deploys.
+  ///
+  /// @param coversAll whether it concerns the whole stack, although it names only some services
   public record DeploymentRequest(
-      String stack, DeploymentCause cause, RevisionSource source, VisitorTerms visitors) {}
+      String stack, DeploymentCause cause, RevisionSource source, VisitorTerms visitors, boolean coversAll) {}
 
   /// Whether a repeated command can join `deployment`, because that waits for the same.
   private static boolean awaits(Deployment deployment, List<String> awaited) {
@@ -218,7 +222,11 @@ public final class Deployments {
     before.services().values().forEach(service -> stacks.add(service.stack()));
     var own = of(before, stack);
     int kept = stacks.contains(stack) ? Math.min(own.size(), COUNT_MAX - 1) : 0;
-    own.subList(0, own.size() - kept).forEach(old -> draft.remove(Deployment.KIND, old.id()));
+    var older = own.subList(0, own.size() - kept);
+    var releases = kept == 0 || older.isEmpty() ? List.<Long>of() : RevisionHistory.ofStack(before, stack).numbers();
+    older.stream()
+        .filter(old -> !(releases.contains(old.revision()) && (old.isOriginal() || old.isRunning())))
+        .forEach(old -> draft.remove(Deployment.KIND, old.id()));
     for (var old : draft.state().all(Deployment.KIND).values()) {
       if (!stacks.contains(old.stack()) && old.updatedAt().plus(AFTER_REMOVAL).isBefore(now)) {
         draft.remove(Deployment.KIND, old.id());

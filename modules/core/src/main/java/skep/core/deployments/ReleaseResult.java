@@ -1,5 +1,9 @@
 package skep.core.deployments;
 
+import skep.model.Deployment.ServiceRollout;
+import skep.core.orchestrator.ReleaseCrashes;
+import java.time.Duration;
+import java.util.function.Predicate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,10 +66,28 @@ record ReleaseResult(
           .ifPresent(next -> changes.add(rollout.trial().orElseThrow().with(next, now)));
     }
     var check = release.check().map(known -> checked(known, baselines));
-    if (!check.equals(release.check())) {
-      changes.add(release.deployment().orElseThrow().withUrlCheck(check));
-    }
+    release
+        .deployment()
+        .map(it -> it.withUrlCheck(check).withServices(it.services().stream().map(this::judged).toList()))
+        .filter(next -> !release.deployment().equals(Optional.of(next)))
+        .ifPresent(changes::add);
     return changes;
+  }
+
+  /// A service without old tasks has no trial, so its rollout gets the failed comparison.
+  private ServiceRollout judged(ServiceRollout rollout) {
+    if (!(decision instanceof Worse worse && worse.takesBack() && returnsLate(rollout.name()))) {
+      return rollout;
+    }
+    var comparison = Comparison.begun(true, false, Duration.ZERO, false);
+    return rollout.withComparison(Optional.of(comparison.failed(worse.reason() + "; " + worse.hint())));
+  }
+
+  private boolean returnsLate(String name) {
+    return release.services().stream()
+        .filter(it -> it.name().equals(name))
+        .flatMap(it -> release.crashes(state, it).stream())
+        .anyMatch(ReleaseCrashes::returnsWithoutOldTasks);
   }
 
   private Comparison compared(Comparison known, ServiceEvidence service, List<String> admitted) {
@@ -147,8 +169,7 @@ record ReleaseResult(
     return baselines.isEmpty() ? check : check.withBaselines(kept);
   }
 
-  /// Whether the old tasks of all likely causes serve on: of the service that has shown the fault,
-  /// or if that is unchanged, of those that it depends on.
+  /// Whether all likely causes return to their previous version: the service that has shown the fault, or if that is unchanged, those that it depends on.
   private boolean isTakenBack(Worse worse) {
     var services = evidence.services();
     var needed =
@@ -161,8 +182,9 @@ record ReleaseResult(
         services.stream().anyMatch(it -> it.name().equals(worse.service()))
             ? List.of(worse.service())
             : needed;
+    Predicate<ServiceEvidence> returns = it -> it.canReturn() || returnsLate(it.name());
     return (worse.takesBack() || services.stream().anyMatch(it -> it.canary().isPresent()))
-        && services.stream().anyMatch(ServiceEvidence::canReturn)
-        && services.stream().allMatch(it -> it.canReturn() || !causes.contains(it.name()));
+        && services.stream().anyMatch(returns)
+        && services.stream().allMatch(returns.or(it -> !causes.contains(it.name())));
   }
 }

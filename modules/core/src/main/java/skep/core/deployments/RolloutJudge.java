@@ -1,5 +1,6 @@
 package skep.core.deployments;
 
+import skep.core.orchestrator.ReleaseCrashes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -41,8 +42,7 @@ import skep.spec.StartTimeout;
 /// verifying, succeeded or failed.
 ///
 /// On the leader, [DeploymentKeeper] creates a judge for each changed service of a running
-/// deployment and calls [#judge]. Clients use the same class when they wait for a change of a
-/// single service.
+/// deployment and calls [#judge]. Clients use the same class when they wait for a change that begins no deployment.
 ///
 /// Rules:
 ///
@@ -271,7 +271,7 @@ public final class RolloutJudge {
     }
     return health.tasks().stream()
         .filter(row -> row.isFailed() && row.task().version().index() > rollout.since().index())
-        .filter(row -> StatusTexts.isBindFailure(row.error()) && !willRollBack(row))
+        .filter(row -> StatusTexts.isBindFailure(row.error()) && !willRollBack(rollout, row))
         .findFirst()
         .map(row -> failed(rollout, row.name() + ": " + row.error(), StatusTexts.FREE_PORT));
   }
@@ -369,7 +369,7 @@ public final class RolloutJudge {
             row.awaitsHealth()
                 || (row.isFailed() && row.task().version().index() > rollout.since().index()))
         .filter(row -> StartTimeout.isExceeded(service, row.task()) || hasFailedHook(row))
-        .filter(row -> !willRollBack(row))
+        .filter(row -> !willRollBack(rollout, row))
         .findFirst()
         .map(row ->
             failed(
@@ -386,9 +386,9 @@ public final class RolloutJudge {
   }
 
   /// Returns whether the failure of this task makes the leader roll the update back automatically.
-  private boolean willRollBack(TaskHealth row) {
+  private boolean willRollBack(ServiceRollout rollout, TaskHealth row) {
     return !StartTimeout.hasData(row.task().spec())
-        && service.updateRules().failureAction().equals("rollback")
+        && ReleaseCrashes.asksForRollback(service, Optional.of(rollout))
         && state.isUpdating();
   }
 

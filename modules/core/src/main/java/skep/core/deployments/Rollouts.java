@@ -96,7 +96,7 @@ public final class Rollouts {
             .taskTemplate()
             .withForceUpdate(template.forceUpdate())
             .isEquivalent(template)
-        && before.taskEndpoint().equals(after.taskEndpoint());
+        && before.containerPorts().equals(after.containerPorts());
   }
 
   private static ServiceRollout replaced(ServiceRollout rollout, String why) {

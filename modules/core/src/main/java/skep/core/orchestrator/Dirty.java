@@ -1,5 +1,6 @@
 package skep.core.orchestrator;
 
+import skep.model.Comparison;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
@@ -147,8 +148,12 @@ public record Dirty(
   private static boolean isNewOrChecked(ClusterState before, Deployment deployment) {
     return before
         .object(Deployment.KIND, deployment.id())
-        .map(old -> deployment.isRunning() && !old.urlCheck().equals(deployment.urlCheck()))
+        .map(old -> deployment.isRunning() && (!old.urlCheck().equals(deployment.urlCheck()) || failures(old) != failures(deployment)))
         .orElse(true);
+  }
+
+  private static long failures(Deployment deployment) {
+    return deployment.services().stream().flatMap(it -> it.comparison().stream()).filter(Comparison::hasFailed).count();
   }
 
   /// Adds the services with a task that was kept on a Down or stalled node: another node may take

@@ -1,5 +1,9 @@
 package skep.core.orchestrator;
 
+import skep.model.Comparison;
+import skep.core.revisions.Revisions;
+import skep.core.canary.Trials;
+import skep.model.RolloutLabels;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -146,9 +150,46 @@ public record ReleaseCrashes(
         .map(startedAt(task)::plus);
   }
 
-  /// Whether `failure_action: rollback` can return to a version that ran without crashes.
-  boolean canTakeBack() {
+  /// Whether a rollback can return to a version that ran without crashes.
+  private boolean canTakeBack() {
     return rollout.isUpdate() && rollout.prior().equals(Optional.of(PriorState.RUNNING));
+  }
+
+  /// Whether a failure of the service's version asks for a rollback. Unless its spec names an action,
+  /// it does in a release of skep's own commands, if a version ran before and neither has data.
+  public static boolean asksForRollback(Service service, Optional<ServiceRollout> rollout) {
+    var action = service.updateRules().failureAction();
+    boolean isOpen =
+        service.spec().updateConfig().isEmpty()
+            || (action.equals("pause") && service.labels().containsKey(RolloutLabels.OPEN_FAILURE_ACTION));
+    return action.equals("rollback")
+        || (isOpen
+            && rollout.flatMap(ServiceRollout::prior).filter(it -> it != PriorState.ABSENT).isPresent()
+            && !service.rollout().isRollback()
+            && !service.spec().runsToEnd()
+            && !ServiceCluster.isMember(service)
+            && !Trials.hasData(service)
+            && service.previousSpec().filter(it -> !Revisions.hasSameTasks(it, service.spec())).isPresent());
+  }
+
+  /// Whether the service returns to its previous version if the release fails its visitors, even
+  /// though no old task is left.
+  public boolean returnsWithoutOldTasks() {
+    return canTakeBack()
+        && asksForRollback(service, Optional.of(rollout))
+        && service.updateStatus().isPresent()
+        && !service.rollout().isRollback()
+        && !Trials.hasData(service)
+        && RolloutLabels.compares(service.labels());
+  }
+
+  /// Returns why the release takes the version back, although its update may have completed.
+  Optional<String> causeToTakeBack() {
+    return rollout
+        .comparison()
+        .filter(it -> it.takesBack() && it.hasFailed() && returnsWithoutOldTasks())
+        .map(Comparison::reason)
+        .or(() -> failure().filter(_ -> canTakeBack() && !service.rollout().isUpdating()));
   }
 
   /// Whether `task` has crashed while another service was starting.

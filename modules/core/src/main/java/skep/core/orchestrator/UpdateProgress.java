@@ -1,5 +1,7 @@
 package skep.core.orchestrator;
 
+import java.util.stream.Stream;
+import skep.core.revisions.ReturnedSpecs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -66,10 +68,10 @@ final class UpdateProgress {
     if (ofCluster.isPresent() || state.isHeld()) {
       return ofCluster.orElse(service);
     }
-    var crashed = crashesToTakeBack(service);
-    if (crashed.isPresent() && !state.isUpdating()) {
+    var cause = causeToTakeBack(service);
+ if (cause.isPresent() && rollout.canary().isEmpty()) {
       return failed(
-          service, service.updateStatus().orElseThrow(), ": " + crashed.get(), slots, true);
+          service, service.updateStatus().orElseThrow(), ": " + cause.get(), slots, true);
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
     var canary = rollout.canary();
@@ -119,18 +121,18 @@ final class UpdateProgress {
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
   }
 
-  /// Returns the crashes, as text, for which a running deployment rolls the service back even
-  /// though its update has completed.
-  private Optional<String> crashesToTakeBack(Service service) {
+  /// Returns the crashes or the failed requests, as text, for which a running deployment rolls the service back.
+  private Optional<String> causeToTakeBack(Service service) {
     if (!asksForRollback(service)
         || service.updateStatus().isEmpty()
         || service.rollout().isRollback()) {
       return Optional.empty();
     }
-    return ReleaseCrashes.of(inputs.state(), service)
-        .filter(it -> it.release().isRunning() && it.canTakeBack())
-        .flatMap(it -> it.failure().stream())
-        .findFirst();
+    return running(service).flatMap(it -> it.causeToTakeBack().stream()).findFirst();
+  }
+
+  private Stream<ReleaseCrashes> running(Service service) {
+    return ReleaseCrashes.of(inputs.state(), service).filter(it -> it.release().isRunning());
   }
 
   /// Whether a rollback would start a version that was crashing before the release.
@@ -172,8 +174,8 @@ final class UpdateProgress {
     return serving.hasLoneCanary() && serving.ofLoneCanary().isPresent();
   }
 
-  private static boolean asksForRollback(Service service) {
-    return service.updateRules().failureAction().equals("rollback");
+  private boolean asksForRollback(Service service) {
+ return ReleaseCrashes.asksForRollback(service, running(service).map(ReleaseCrashes::rollout).findFirst());
   }
 
   private boolean hasRunningOldTask(Service service) {
@@ -291,9 +293,7 @@ final class UpdateProgress {
     var previous =
         service
             .previousSpec()
-            .map(spec ->
-                service.stack().isEmpty() ? spec : Revisions.withReplicasOf(spec, service.spec()))
-            .map(spec -> KeptBackups.rolledBack(spec, service.spec()))
+            .map(spec -> ReturnedSpecs.takenBack(service, spec))
             .filter(spec -> !spec.equals(service.spec()));
     boolean isTakenBack =
         rollsBack

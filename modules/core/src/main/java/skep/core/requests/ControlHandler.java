@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -78,13 +79,13 @@ public final class ControlHandler {
       case ControlRequest.InitCluster init -> clusterRequests().init(init);
       case ControlRequest.UpdateCluster update -> clusterRequests().updateCluster(update);
       case ControlRequest.CreateService(var spec) -> services().createService(spec);
-      case ControlRequest.UpdateService update -> services().updateService(update);
+      case ControlRequest.UpdateService update -> released(update.isRollback(), update.urlTimeout(), () -> services().updateService(update));
       case ControlRequest.OrderContainers order -> services().orderContainers(order);
       case ControlRequest.RestartTask(var id) -> services().restartTask(id);
       case ControlRequest.IgnoreCluster ignore -> services().ignoreCluster(ignore);
       case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec, List.of());
       case ControlRequest.CreateFile(var kind, var spec) -> createFile(kind, spec);
-      case ControlRequest.UpdateFile update -> updateFile(update);
+      case ControlRequest.UpdateFile update -> released(false, update.rollTimeout().orElse(Duration.ZERO), () -> updateFile(update));
       case ControlRequest.PutCertificate(var certificate) -> putCertificate(certificate);
       case ControlRequest.PutMiddlewares(var all) -> middlewares().put(all);
       case ControlRequest.RemoveMiddleware(var name) -> middlewares().remove(name);
@@ -139,6 +140,16 @@ public final class ControlHandler {
     };
   }
 
+  /// Carries out a change that may give services a new version, and has that version judged.
+  private String released(boolean isRollback, Duration urlTimeout, Supplier<String> change) {
+    var before = draft.state();
+    var id = change.get();
+    if (!isInDeployment) {
+      var _ = new CommandReleases(before, draft, now).begin(isRollback, urlTimeout);
+    }
+    return id;
+  }
+
   private String pushImage(PushedImage image, boolean movesName) {
     cluster();
     var rules = new ImageRules(draft, now);
@@ -168,7 +179,7 @@ public final class ControlHandler {
     new FileRules(draft.state(), update.kind())
         .updated(before, now, update.spec(), ids)
         .forEach(draft::add);
-    if (update.isRolled()) {
+    if (update.rollTimeout().isPresent()) {
       for (var service : draft.state().services().values()) {
         var spec =
             FileRules.referenced(
@@ -253,14 +264,11 @@ public final class ControlHandler {
           .filter(service -> names.contains(service.name()))
           .forEach(service -> EarlierRuns.interrupt(own, service, now));
     }
-    var request =
-        new DeploymentRequest(
-            stack.stack(),
-            stack.project().filter(ProjectChange::changesVariables).isPresent()
-                ? DeploymentCause.VARIABLES
+    boolean isOfVariables = stack.project().filter(ProjectChange::changesVariables).isPresent();
+ var request = new DeploymentRequest(stack.stack(), isOfVariables ? DeploymentCause.EDIT
                 : DeploymentCause.FILES,
             stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE),
-            stack.terms().visitors());
+            stack.terms().visitors(), isOfVariables);
     var withCanaries =
         new CanaryRequests(draft.state(), own, stack.terms().canary(), !stack.editsVersions(), now)
             .begin(changes);
@@ -286,8 +294,11 @@ public final class ControlHandler {
               request.name(),
               DeploymentCause.ROLLBACK,
               source.withRollback(true),
-              new VisitorTerms(request.urlTimeout(), false));
+              new VisitorTerms(request.urlTimeout(), false), true);
       changes = begin(own, rollback, List.of(), changes);
+    } else {
+      var ids = new CommandReleases(draft.state(), own, now).begin(true, request.urlTimeout());
+      changes = ids.isEmpty() ? changes : changes.withDeployment(ids.firstEntry().getValue());
     }
     if (request.ignoresClusters()) {
       changes =

@@ -77,12 +77,11 @@ public sealed interface ControlRequest {
   record CreateService(ServiceSpec spec) implements ControlRequest {}
 
   /// @param isRollback whether `spec` is the previous spec
-  /// @param blamedAt as in [RollBack]
-  record UpdateService(
-      String service, long version, ServiceSpec spec, boolean isRollback, long blamedAt)
+  /// @param urlTimeout for the check of a release that it begins; zero: the default
+  record UpdateService(String service, long version, ServiceSpec spec, boolean isRollback, Duration urlTimeout)
       implements ControlRequest {
     public UpdateService(String service, long version, ServiceSpec spec, boolean isRollback) {
-      this(service, version, spec, isRollback, 0);
+      this(service, version, spec, isRollback, Duration.ZERO);
     }
 
     public UpdateService(String service, long version, ServiceSpec spec) {
@@ -97,15 +96,13 @@ public sealed interface ControlRequest {
 
   /// Returns a service or a stack to a kept revision. The result is that of {@link DeployStack}.
   ///
-  /// @param blamedAt the revision of the state in which the current release is blamed; 0 if it is
-  ///   not
+  /// @param isPlain whether skep has chosen the release, so that it must not be a blamed one
   /// @param ignoresClusters as in [DeployTerms]
   record RollBack(
       String name,
       boolean isStack,
       long number,
-      Duration urlTimeout,
-      long blamedAt,
+      Duration urlTimeout, boolean isPlain,
       boolean ignoresClusters)
       implements ControlRequest {}
 
@@ -148,13 +145,13 @@ public sealed interface ControlRequest {
   record CreateFile(ObjectKind<? extends StoredFile> kind, FileSpec spec)
       implements ControlRequest {}
 
-  /// @param isRolled whether services that use the file are updated to its newest data
+  /// @param rollTimeout present if the services that use the file are updated to its newest data; see `urlTimeout` of [UpdateService]
   record UpdateFile(
       ObjectKind<? extends StoredFile> kind,
       String name,
       long version,
       FileSpec spec,
-      boolean isRolled)
+      Optional<Duration> rollTimeout)
       implements ControlRequest {}
 
   /// Adds imported middlewares, or replaces those with the same names.
@@ -224,7 +221,6 @@ public sealed interface ControlRequest {
   /// @param canary for all services that it changes, in place of their own rules
   /// @param edits whether it only edits the deployed versions, which stay held or on trial
   /// @param images references `name@digest` of the pushed images that get these names
-  /// @param blamedAt as in [RollBack]
   /// @param ignoresClusters whether the deployment includes an [IgnoreCluster] for each task of its
   ///   services
   record DeployTerms(
@@ -235,7 +231,6 @@ public sealed interface ControlRequest {
       VisitorTerms visitors,
       boolean edits,
       List<String> images,
-      long blamedAt,
       boolean ignoresClusters) {}
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.

@@ -1,5 +1,7 @@
 package skep.core.requests;
 
+import java.util.Optional;
+import skep.core.revisions.ReturnedSpecs;
 import java.util.ArrayList;
 import java.util.List;
 import skep.core.images.ReplacedImages;
@@ -52,6 +54,12 @@ public final class Rollbacks {
     var before = draft.state();
     var history = history(before, request.name(), request.isStack());
     requireKept(request, history.numbers());
+    if (request.isPlain() && !new Releases(history).rollbackTarget().equals(Optional.of(request.number()))) {
+      throw new ControlException(
+          Kind.OUT_OF_SEQUENCE,
+          "the last good release of %s has changed while this command ran".formatted(request.name()),
+          "run it again; nothing was changed");
+    }
     var changes = new ArrayList<StackChange>();
     var warnings = new ArrayList<String>();
     var returned = new ArrayList<String>();
@@ -62,7 +70,11 @@ public final class Rollbacks {
               .at(member, request.number())
               .map(ServiceRevision::spec)
               .map(it -> request.isStack() ? Revisions.withReplicasOf(it, service.spec()) : it);
-      var kept = target.map(it -> KeptBackups.rolledBack(it, service.spec()));
+      var kept = target.map(it -> ReturnedSpecs.rolledBack(before, it, service.spec()));
+      target.stream()
+          .flatMap(it -> ReturnedSpecs.warnings(before, it, service.spec()))
+          .filter(text -> !warnings.contains(text))
+          .forEach(warnings::add);
       target.ifPresent(_ -> returned.add(service.name()));
       if (target.isEmpty()) {
         warnings.add(
@@ -75,7 +87,7 @@ public final class Rollbacks {
         if (!request.isStack()) {
           BadReleases.warning(before, service, target.get()).ifPresent(warnings::add);
         }
-        update(handler, service, target.get(), request.blamedAt());
+        update(handler, service, target.get());
         var stored = draft.state().service(service.id()).orElseThrow().spec();
         changes.add(
             new StackChange(
@@ -104,10 +116,8 @@ public final class Rollbacks {
         before,
         after,
         changes.stream().flatMap(each -> after.service(each.id()).stream()).toList());
-    before
-        .service(history.members().getFirst().getLast().serviceId())
-        .flatMap(any -> BadReleases.newMark(before, after, any))
-        .ifPresent(warnings::add);
+    var changed = changes.stream().flatMap(each -> before.service(each.id()).stream()).toList();
+    BadReleases.leaving(before, changed).ifPresent(warnings::add);
     var result = StackChanges.of(changes, unchanged, warnings);
     StackDeployment.requireOneEntry(draft, result);
     return result;
@@ -131,18 +141,48 @@ public final class Rollbacks {
     }
   }
 
-  private static void update(
-      ControlHandler handler, Service service, ServiceSpec target, long blamedAt) {
-    var template =
-        target.taskTemplate().withForceUpdate(service.spec().taskTemplate().forceUpdate());
+  /// Returns the spec to which a plain rollback of the service leads. That is its previous spec,
+  /// unless the service is of `skep up` and skep has blamed that version.
+  ///
+  /// @param name as the request has it
+  /// @param warnings gets the reason for another choice
+  /// @throws ControlException if there is no such spec
+  public static ServiceSpec previous(ClusterState state, Service service, String name, List<String> warnings) {
+    var previous =
+        service
+            .previousSpec()
+            .orElseThrow(() ->
+                ControlException.rpc(
+                    Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name)));
+    var blame = BadReleases.warning(state, service, previous);
+    if (blame.isEmpty() || !service.rules().triesNewVersions()) {
+      blame.ifPresent(warnings::add);
+      return previous;
+    }
+    var good =
+        Revisions.stored(state, service.id()).reversed().stream()
+            .filter(it -> it.isGood() && !Revisions.isSame(it.spec(), service.spec()))
+            .findFirst()
+            .orElseThrow(() ->
+                new ControlException(
+                    Kind.PRECONDITION,
+                    blame.get() + ", and the service has no other good revision; nothing was changed",
+                    "see `skep service revisions %s`, and choose one with --to".formatted(service.name())));
+    warnings.add("%s, so the rollback returns to revision %d".formatted(blame.get(), good.number()));
+    return withRestarts(Revisions.withReplicasOf(good.spec(), service.spec()), service);
+  }
+
+  /// A revision has no counter of restarts.
+  private static ServiceSpec withRestarts(ServiceSpec spec, Service service) {
+    return spec.withTaskTemplate(
+        spec.taskTemplate().withForceUpdate(service.spec().taskTemplate().forceUpdate()));
+  }
+
+  private static void update(ControlHandler handler, Service service, ServiceSpec target) {
     try {
       handler.handle(
           new ControlRequest.UpdateService(
-              service.id(),
-              service.version().index(),
-              target.withTaskTemplate(template),
-              true,
-              blamedAt));
+              service.id(), service.version().index(), withRestarts(target, service), true));
     } catch (ControlException e) {
       throw new ControlException(
           e.kind(),

@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import skep.core.revisions.ReturnedSpecs;
 import static skep.core.requests.ControlHandler.inSequence;
 
 import java.time.Instant;
@@ -89,7 +90,7 @@ final class ServiceRequests {
   String updateService(ControlRequest.UpdateService update) {
     var service = Lookup.service(draft.state(), update.service());
     inSequence(update.version(), service.version());
-    var returned = KeptBackups.rolledBack(update.spec(), service.spec());
+    var returned = ReturnedSpecs.rolledBack(draft.state(), update.spec(), service.spec());
     var completed = KeptBackups.of(service.spec()).completed(update.spec());
     var given =
         update.isRollback()
@@ -119,9 +120,7 @@ final class ServiceRequests {
     if (restoresImage) {
       ReplacedImages.end(draft, service.id());
     }
-    if (update.blamedAt() > 0) {
-      BadReleases.leave(draft, service, update.blamedAt());
-    }
+    
     if (!isInDeployment && service.rules().deploysInOrder()) {
       new DeployOrder(before, draft, handler).updated(service.stack());
       boolean isRestart =
@@ -162,8 +161,16 @@ final class ServiceRequests {
             && !given.mode().equals(service.spec().mode())
             && Revisions.isSame(service.spec(), given)
             && Trials.of(before, service).serving().isPresent();
+    // A command that replaces no task leaves a rollout or a trial as it is.
+    boolean leavesRollout =
+        !isInDeployment
+            && !isRollback
+            && service.rules().triesNewVersions()
+            && given.taskTemplate().isEquivalent(service.spec().taskTemplate())
+            && Revisions.hasSameTasks(service.spec(), given)
+            && (service.rollout().isUpdating() || service.rollout().isPaused() || TrialRequests.isJudged(before, service));
     var changed =
-        (staysPaused ? service : begun(service, isRollback))
+        (staysPaused || leavesRollout ? service : begun(service, isRollback))
             .withPreviousSpec(Optional.of(ComposeLabels.withoutCreated(previous)))
             .withSpec(ServiceCluster.following(service, given))
             .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))

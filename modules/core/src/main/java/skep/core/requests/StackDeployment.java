@@ -147,10 +147,9 @@ final class StackDeployment {
         .forEach(warnings::add);
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
     warnings.addAll(TieWarnings.ofStack(draft.state(), request.stack()));
-    Revisions.servicesOf(before, request.stack()).stream()
-        .limit(1)
-        .flatMap(any -> BadReleases.newMark(before, draft.state(), any).stream())
-        .forEach(warnings::add);
+    if (changes.stream().anyMatch(it -> it.kind().equals(Service.KIND.word()))) {
+      BadReleases.leaving(before, Revisions.servicesOf(before, request.stack())).ifPresent(warnings::add);
+    }
     var result = StackChanges.of(changes, unchanged, warnings);
     requireOneEntry(draft, result);
     return result;
@@ -308,7 +307,7 @@ final class StackDeployment {
           kind,
           spec.name(),
           List.of(old.spec().data().equals(spec.data()) ? "labels" : "data"),
-          new ControlRequest.UpdateFile(kind, old.id(), old.version().index(), spec, false));
+          new ControlRequest.UpdateFile(kind, old.id(), old.version().index(), spec, Optional.empty()));
     }
   }
 
@@ -437,7 +436,7 @@ final class StackDeployment {
           spec.name(),
           details,
           new ControlRequest.UpdateService(
-              old.id(), old.version().index(), next, false, request.terms().blamedAt()));
+              old.id(), old.version().index(), next));
     }
     if (imageWarning.isPresent() && refusals.size() == refused) {
       warnings.add(imageWarning.get());

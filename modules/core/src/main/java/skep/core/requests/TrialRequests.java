@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import skep.core.orchestrator.ReleaseCrashes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,13 @@ record TrialRequests(Draft draft, Instant now) {
         .serving()
         .filter(spec -> isKept || !spec.taskTemplate().isEquivalent(given.taskTemplate()))
         .map(spec -> isScaled ? Revisions.withReplicasOf(spec, given) : spec)
-        .or(() -> beforeHold(service, given));
+        .or(() -> beforeHold(service, given))
+        .or(() -> service.previousSpec().filter(_ -> Revisions.hasSameTasks(service.spec(), given) && isJudged(state, service)));
+  }
+
+  /// Whether a running deployment may still take the service's version back.
+  static boolean isJudged(ClusterState state, Service service) {
+    return ReleaseCrashes.of(state, service).anyMatch(it -> it.release().isRunning());
   }
 
   /// For a held service of which nothing runs. One that has never run gets `given` itself.

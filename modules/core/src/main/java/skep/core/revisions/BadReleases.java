@@ -1,5 +1,9 @@
 package skep.core.revisions;
 
+import skep.model.Feature;
+import skep.health.Problem;
+import skep.model.ServiceRevision.Blame;
+import java.util.ArrayList;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -17,7 +21,7 @@ import skep.model.ServiceSpec;
 import skep.model.SuspectRelease;
 import skep.model.UrlCheck;
 
-/// Names the releases that can be blamed, and remembers the blamed ones that were left.
+/// Names the releases that can be blamed, and marks the versions of those that are.
 public final class BadReleases {
   /// Older releases that have succeeded are not examined, which keeps the swarm's status cheap.
   private static final Duration SUSPECT_FOR = Duration.ofDays(1);
@@ -41,10 +45,13 @@ public final class BadReleases {
   public static Optional<SuspectRelease> suspect(ClusterState state, String stack) {
     var history = RevisionHistory.ofStack(state, stack);
     var numbers = history.numbers();
-    long current = numbers.getLast();
+    var releases = new Releases(history);
+    long current = releases.lastChange();
     var source = history.source(current);
-    var target = new Releases(history).rollbackTarget().filter(number -> number < current);
-    if (source.isRollback() || target.isEmpty() || undoesUpdater(history, target.get())) {
+    var target = releases.goodBefore(current);
+    if (numbers.stream().anyMatch(it -> it >= current && history.hasRollback(it))
+        || target.isEmpty()
+        || undoesUpdater(history, target.get())) {
       return Optional.empty();
     }
     long good = target.get();
@@ -53,8 +60,7 @@ public final class BadReleases {
             .filter(member ->
                 history
                     .at(member, good)
-                    .filter(
-                        old -> !Revisions.isSameVersion(state, old.spec(), member.getLast().spec()))
+                    .filter(old -> !Revisions.isSameVersion(state, old.spec(), history.at(member, current).orElseThrow().spec()))
                     .isPresent())
             .map(List::getLast)
             .toList();
@@ -76,6 +82,10 @@ public final class BadReleases {
             changed.stream().map(ServiceRevision::name).toList(),
             changed.stream()
                 .filter(last -> !last.isTrusted() && !succeeded.contains(last.serviceId()))
+                .map(ServiceRevision::name)
+                .toList(),
+            changed.stream()
+                .filter(last -> last.isBlamed() && last.blame().filter(it -> it.release() < numbers.getLast()).isPresent())
                 .map(ServiceRevision::name)
                 .toList(),
             deployment.flatMap(Deployment::urlCheck).stream()
@@ -103,54 +113,80 @@ public final class BadReleases {
   private static Optional<Deployment> lastDeployment(
       ClusterState state, String stack, long number) {
     return RevisionTrust.deployments(state, stack).reversed().stream()
-        .filter(deployment -> deployment.revision() == number)
+        .filter(deployment -> deployment.revision() >= number)
         .findFirst();
   }
 
-  /// Marks the current release, which is blamed, if a rollback or a deployment has changed a
-  /// service. If that service was no part of the release, the release's own versions stay trusted,
-  /// because the change may be their cure.
+  /// Returns the revisions whose marks have to change: those that a problem blames, and those whose
+  /// inherited blame has ended.
   ///
-  /// @param service as it was before
-  /// @param blamedAt the revision of the state in which the release was blamed
-  public static void leave(Draft draft, Service service, long blamedAt) {
-    var state = draft.state();
-    var left =
-        Revisions.lastStored(state, service)
-            .filter(last ->
-                state.service(service.id()).stream()
-                    .anyMatch(next -> !Revisions.isSame(last.spec(), next.spec())));
-    if (left.isEmpty()) {
-      return;
+  /// @param problems includes all problems of these services and of their stacks
+  public static List<ServiceRevision> marks(
+      ClusterState state, List<Service> services, List<Problem> problems, Instant now) {
+    var marks = new ArrayList<ServiceRevision>();
+    for (var service : services) {
+      var own = problems.stream().filter(it -> isBeside(state, it, service)).toList();
+      if (own.stream().anyMatch(it -> it.isFixedByRollback() && isAbout(state, it, service))) {
+        marks.addAll(blamed(state, service, now));
+      } else if (own.stream().noneMatch(it -> it.isError() && isAbout(state, it, service))) {
+        InheritedBlame.outlasted(state, service, now).ifPresent(marks::add);
+      }
     }
-    var own = left.get();
-    var newest =
-        Revisions.group(state, service).stream()
-            .flatMap(member -> Revisions.lastStored(state, member).stream())
-            .max(Comparator.comparingLong(ServiceRevision::stackNumber))
-            .filter(other -> other.stackNumber() > own.stackNumber());
-    var marked = newest.orElse(own);
-    boolean isBlamed = marked.isBad() || marked.version().index() <= blamedAt;
-    if (isBlamed && marked.source().filter(RevisionSource::isRollback).isEmpty()) {
-      draft.put(newest.isPresent() ? marked.asBad() : marked.asBad().withTrust(false));
-    }
+    return marks;
   }
 
-  /// Tells the user of a mark that a change of this service, or of its stack, has set.
-  public static Optional<String> newMark(ClusterState before, ClusterState after, Service service) {
-    return Revisions.group(before, service).stream()
-        .flatMap(member -> Revisions.stored(before, member.id()).stream())
-        .filter(old ->
-            !old.isBad()
-                && after
-                    .object(ServiceRevision.KIND, old.id())
-                    .filter(ServiceRevision::isBad)
-                    .isPresent())
+  /// Whether the problem is one of the service or of its stack.
+  private static boolean isBeside(ClusterState state, Problem problem, Service service) {
+    return problem.services().stream()
+        .limit(1)
+        .anyMatch(name -> Revisions.group(state, service).stream().anyMatch(it -> it.name().equals(name)));
+  }
+
+  /// Any service that the release has changed may have broken a route or a port.
+  private static boolean isAbout(ClusterState state, Problem problem, Service service) {
+    return problem.subject() == Problem.Subject.SERVICE || service.stack().isEmpty()
+        ? problem.services().getFirst().equals(service.name())
+        : suspect(state, service.stack()).filter(it -> it.services().contains(service.name())).isPresent();
+  }
+
+  /// Marks the version that the blamed release has given the service, and the small changes since.
+  /// A release that is still on trial is left to its verdict.
+  private static List<ServiceRevision> blamed(ClusterState state, Service service, Instant now) {
+    var stored = Revisions.stored(state, service.id());
+    var stack = service.stack();
+    if (stored.isEmpty()
+        || RevisionTrust.deployments(state, stack).stream().anyMatch(it -> it.isRunning() && !stored.getLast().isTrusted())) {
+      return List.of();
+    } else if (stack.isEmpty() || !stored.getLast().isTrusted() || !state.managersWithout(Feature.BLAME).isEmpty()) {
+      var last = stored.getLast();
+      return last.isBlamed() ? List.of() : List.of(last.asBad().withTrust(false));
+    }
+    var history = RevisionHistory.ofStack(state, stack);
+    var first = history.at(stored, new Releases(history).lastChange()).orElse(stored.getLast());
+    // The time of a failure that lasts is that of its beginning.
+    var ran = Duration.between(first.createdAt(), now);
+    var known = first.blame().map(Blame::failedAfter);
+    var failedAfter =
+        known.filter(it -> InheritedBlame.isSource(first) || it.compareTo(ran) > 0).orElse(ran);
+    var blame = new Blame(history.numbers().getLast(), failedAfter, 0);
+    return stored.stream()
+        .filter(it -> it.number() >= first.number() && !it.blame().equals(Optional.of(blame)))
+        .map(it -> it.blamed(blame))
+        .toList();
+  }
+
+  /// Tells a user who changes these services that the version which they leave is blamed.
+  ///
+  /// @param group the services of one stack, or a single service
+  public static Optional<String> leaving(ClusterState state, List<Service> group) {
+    return group.stream()
+        .flatMap(service -> Revisions.lastStored(state, service).stream())
+        .filter(it -> it.isBlamed() && (it.blame().isEmpty() || InheritedBlame.isSource(it)))
         .max(Comparator.comparingLong(ServiceRevision::stackNumber))
         .map(bad ->
-            service.stack().isEmpty()
-                ? "revision %d of %s".formatted(bad.number(), service.name())
-                : "release %d of %s".formatted(bad.stackNumber(), service.stack()))
+            group.getFirst().stack().isEmpty()
+                ? "revision %d of %s".formatted(bad.number(), bad.name())
+                : "release %d of %s".formatted(bad.stackNumber(), group.getFirst().stack()))
         .map(name ->
             name
                 + " is marked as bad, because skep blamed it for failures; later rollbacks pass over it");
@@ -161,7 +197,7 @@ public final class BadReleases {
     return Revisions.stored(state, service.id()).reversed().stream()
         .filter(revision -> Revisions.isSame(revision.spec(), target))
         .findFirst()
-        .filter(revision -> revision.isBad() && !revision.isTrusted())
+        .filter(ServiceRevision::isBlamed)
         .map(bad -> "revision %d of %s turned out bad".formatted(bad.number(), service.name()));
   }
 }

@@ -1,5 +1,6 @@
 package skep.core.revisions;
 
+import skep.model.ServiceRevision.Blame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public final class Releases {
   private final RevisionHistory history;
   private final List<Long> numbers;
 
-  /// Those that were marked as bad, and earlier ones that are alike and have the marked service.
+  /// Those that have shown a failure, and earlier ones that are alike.
   private final List<Long> bad;
 
   /// Newest first.
@@ -33,21 +34,38 @@ public final class Releases {
     this.numbers = history.numbers();
     long onTrial =
         history.members().stream().flatMap(this::onTrial).min(Long::compare).orElse(Long.MAX_VALUE);
-    this.bad = numbers.stream().filter(this::isBad).toList();
+    var failed = numbers.stream().filter(number -> blamedRelease(number) >= number).toList();
+    this.bad =
+        numbers.stream()
+            .filter(number -> failed.stream().anyMatch(mark -> isBadWith(number, mark)))
+            .toList();
     this.succeeded =
         numbers.reversed().stream()
             .filter(number -> number < onTrial && history.hasSucceeded(number))
-            .filter(number -> !bad.contains(number))
+            .filter(number -> !bad.contains(number) && blamedRelease(number) == 0)
             .toList();
   }
 
-  private boolean isBad(long number) {
+  /// The last release that has shown the failure for which this one is blamed; 0 if it is not.
+  private long blamedRelease(long number) {
+    return blamed(number)
+        .mapToLong(it -> it.blame().map(Blame::release).orElse(it.stackNumber()))
+        .max()
+        .orElse(0);
+  }
+
+  private Stream<ServiceRevision> blamed(long number) {
     return history.members().stream()
-        .filter(member -> history.at(member, number).isPresent())
-        .flatMap(List::stream)
-        .filter(ServiceRevision::isBad)
-        .map(history::number)
-        .anyMatch(mark -> number <= mark && history.isAlike(number, mark));
+        .flatMap(member -> history.at(member, number).stream())
+        .filter(it -> it.isBlamedIn(number));
+  }
+
+  /// An earlier release is not bad because of a service that it never had.
+  private boolean isBadWith(long number, long failed) {
+    return number <= failed
+        && blamed(failed)
+            .anyMatch(it -> Revisions.stored(state, it.serviceId()).getFirst().stackNumber() <= number)
+        && history.isAlike(number, failed);
   }
 
   /// The stack's revisions with versions of this service that have not replaced the one that
@@ -74,10 +92,26 @@ public final class Releases {
 
   /// The newest revision that has succeeded and is not what the stack has now.
   public Optional<Long> rollbackTarget() {
-    long current = numbers.getLast();
-    return succeeded.stream()
-        .filter(number -> !history.isAlike(number, current) || lacksService(number))
-        .findFirst();
+    return succeeded.stream().filter(number -> differs(number, numbers.getLast())).findFirst();
+  }
+
+  /// The newest revision that has succeeded before this one, and differs from it.
+  Optional<Long> goodBefore(long later) {
+    return succeeded.stream().filter(it -> it < later && differs(it, later)).findFirst();
+  }
+
+  /// The newest revision that was on trial, and that a rollback can undo.
+  long lastChange() {
+    int index = numbers.size() - 1;
+    while (index > 0
+        && (history.isMinor(numbers.get(index)) || !differs(numbers.get(index - 1), numbers.get(index)))) {
+      index--;
+    }
+    return numbers.get(index);
+  }
+
+  private boolean differs(long earlier, long later) {
+    return !history.isAlike(earlier, later) || lacksService(earlier);
   }
 
   private boolean lacksService(long number) {
@@ -96,12 +130,16 @@ public final class Releases {
           names.add(history.members().get(i).getLast().name());
         }
       }
+      var deployments = history.deployments(number);
       states.add(
           new ReleaseState(
               succeeded.contains(number),
               target.equals(Optional.of(number)),
               names,
-              bad.contains(number)));
+              bad.contains(number),
+              bad.contains(number) ? 0 : blamedRelease(number),
+              history.isMinor(number),
+              deployments.stream().limit(deployments.size() > 1 ? 1 : 0).findFirst()));
     }
     return states;
   }
@@ -139,14 +177,21 @@ public final class Releases {
     return names;
   }
 
-  /// Ids of the revisions that no limit removes: each service's last good version, and the stack's
-  /// last good release. The revision after each tells until when the service had it.
+  /// Ids of the revisions that no limit removes: each service's last good version and the last one
+  /// that has shown a failure, the stack's last good release, and its last good release with other
+  /// images. The revision after each tells until when the service had it.
   SortedSet<String> lastGood() {
+    var otherImages =
+        succeeded.stream()
+            .filter(it -> !history.matches(it, numbers.getLast(), (a, b) -> Revisions.image(a).equals(Revisions.image(b))));
+    var releases = Stream.concat(newest().stream(), otherImages.limit(1)).toList();
     var ids = new TreeSet<String>();
     for (var member : history.members()) {
-      Stream.concat(
-              member.reversed().stream().filter(ServiceRevision::isTrusted).limit(1),
-              succeeded.stream().limit(1).flatMap(number -> history.at(member, number).stream()))
+      Stream.of(
+              member.reversed().stream().filter(ServiceRevision::isGood).limit(1),
+              member.reversed().stream().filter(InheritedBlame::isSource).limit(1),
+              releases.stream().flatMap(number -> history.at(member, number).stream()))
+          .flatMap(some -> some)
           .forEach(good -> {
             ids.add(good.id());
             ids.add(ServiceRevision.id(good.serviceId(), good.number() + 1));

@@ -1,5 +1,6 @@
 package skep.core.revisions;
 
+import java.util.function.BiPredicate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,10 +63,39 @@ public record RevisionHistory(
             .flatMap(member -> at(member, number).stream())
             .allMatch(ServiceRevision::isTrusted)
         && (deployments.stream().anyMatch(it -> it.verdict() == DeploymentVerdict.SUCCEEDED)
-            || deployments.stream().allMatch(it -> it.plannedOn() == number));
+            || deployments.stream().noneMatch(Deployment::isOriginal));
   }
 
-  private List<Deployment> deployments(long number) {
+  /// Whether a command has made this release of a project without replacing a task. A later
+  /// automatic rollback, which joins the newest release, does not count.
+  public boolean isMinor(long number) {
+    return isStack
+        && deployments(number).stream().noneMatch(Deployment::isOriginal)
+        && members.stream()
+            .allMatch(member -> first(member, number).stream().allMatch(it -> isMinor(member, it)));
+  }
+
+  /// Whether the revision of a service of `skep up` has the tasks of the one before it.
+  static boolean isMinor(List<ServiceRevision> member, ServiceRevision revision) {
+    return revision.spec().rules().triesNewVersions()
+        && member.reversed().stream()
+            .filter(it -> it.number() < revision.number())
+            .limit(1)
+            .anyMatch(it -> Revisions.hasSameTasks(it.spec(), revision.spec()));
+  }
+
+  /// What the member was given by this revision, even if that was taken back.
+  private Optional<ServiceRevision> first(List<ServiceRevision> member, long number) {
+    return member.stream().filter(each -> number(each) == number).findFirst();
+  }
+
+  /// Whether a rollback has made or undone a part of this revision.
+  boolean hasRollback(long number) {
+    return sources(number).stream().anyMatch(RevisionSource::isRollback);
+  }
+
+  /// Those that have judged a stack's revision, oldest first.
+  public List<Deployment> deployments(long number) {
     if (!isStack) {
       return List.of();
     }
@@ -94,8 +124,7 @@ public record RevisionHistory(
   public RevisionSource source(long number) {
     var sources = sources(number);
     var made = sources.stream().filter(each -> !each.isRollback()).findFirst();
-    if (sources.stream().noneMatch(RevisionSource::isRollback)) {
-      return made.orElse(RevisionSource.NONE);
+    if (!hasRollback(number) || (made.isPresent() && isMinor(number))) { return made.orElse(RevisionSource.NONE);
     }
     var named =
         sources.stream().filter(it -> it.isRollback() && !it.commit().isEmpty()).findFirst();
@@ -112,7 +141,7 @@ public record RevisionHistory(
     // Files that match what was left of a release replace the commit that failed.
     var accepted =
         deployments(number).stream()
-            .filter(it -> it.cause() == DeploymentCause.FILES && it.plannedOn() == number)
+            .filter(it -> it.cause() == DeploymentCause.FILES && !it.isOriginal())
             .filter(it -> it.verdict() == DeploymentVerdict.SUCCEEDED)
             .map(Deployment::source)
             .reduce((_, later) -> later);
@@ -122,15 +151,16 @@ public record RevisionHistory(
 
   /// The revision that a rollback has restored; 0 if it is no rollback, or none is alike.
   public long rollbackTarget(long number) {
-    if (sources(number).stream().noneMatch(RevisionSource::isRollback)) {
+    if (!hasRollback(number)) {
       return 0;
     }
+    // An automatic rollback keeps the routes and labels that commands have set.
+    boolean isAutomatic =
+        isStack && members.stream().anyMatch(it -> !first(it, number).equals(at(it, number)) && first(it, number).isPresent());
     return numbers().reversed().stream()
-        .filter(earlier -> earlier < number && isAlike(earlier, number))
-        .filter(earlier ->
-            !isStack
-                || hasSucceeded(earlier)
-                || sources(earlier).stream().noneMatch(RevisionSource::isRollback))
+        .filter(earlier -> earlier < number)
+        .filter(earlier -> isAlike(earlier, number) || (isAutomatic && matches(earlier, number, Revisions::hasSameTasks)))
+        .filter(earlier -> !isStack || hasSucceeded(earlier) || !hasRollback(earlier))
         .min(Comparator.comparing(earlier -> !hasSucceeded(earlier)))
         .orElse(0L);
   }
@@ -138,10 +168,15 @@ public record RevisionHistory(
   /// Whether a rollback from `later` to `earlier` changes nothing. It leaves services that were
   /// created later, so these do not count.
   public boolean isAlike(long earlier, long later) {
+    return matches(earlier, later, this::isAlike);
+  }
+
+  /// Whether each service that existed at the earlier revision passes the test.
+  boolean matches(long earlier, long later, BiPredicate<ServiceSpec, ServiceSpec> test) {
     return members.stream()
         .allMatch(member ->
             at(member, earlier)
-                .flatMap(old -> at(member, later).map(now -> isAlike(old.spec(), now.spec())))
+                .flatMap(old -> at(member, later).map(now -> test.test(old.spec(), now.spec())))
                 .orElse(true));
   }
 
@@ -159,7 +194,7 @@ public record RevisionHistory(
         .toList();
   }
 
-  /// What a revision changed, for people. For the oldest one, the images that it has.
+  /// What a revision changed or attempted, for people. For the oldest one, the images that it has.
   public List<String> changes(long number) {
     return changes(number, (before, after) -> Revisions.difference(state, before, after));
   }
@@ -171,8 +206,7 @@ public record RevisionHistory(
     var changes = new ArrayList<String>();
     for (var member : members) {
       var before = isOldest ? Optional.<ServiceRevision>empty() : at(member, previous);
-      at(member, number)
-          .filter(after -> !before.equals(Optional.of(after)))
+      first(member, number).or(() -> at(member, number)).filter(after -> !before.equals(Optional.of(after)))
           .ifPresent(after -> {
             var image =
                 ImageName.withoutDigest(after.spec().taskTemplate().containerSpec().image());

@@ -1,5 +1,7 @@
 package skep.core.revisions;
 
+import java.util.Optional;
+import skep.model.HistoryEntry.Author;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,23 +29,13 @@ import skep.text.ImageName;
 /// Nothing is stored before a service's first change, so an unchanged service needs no second copy
 /// of its spec.
 public final class RevisionKeeper {
-  /// For each service, with the current one.
-  public static final int COUNT_MAX = 10;
-
-  /// For the whole swarm: earlier specs, and data of secrets and configs that only they need.
-  static final long STATE_BYTES_MAX = 8 << 20;
-
-  /// For the whole swarm: pushed images that only earlier revisions need. Shared layers count for
-  /// each image.
-  static final long IMAGE_BYTES_MAX = 10L << 30;
-
   private RevisionKeeper() {}
 
   /// @param before the state on which `draft` is based
   /// @param isAskedBack whether a request of the pass rolls a service back
-  public static void record(
-      ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack) {
-    recordChanges(before, draft, now, isAskedBack);
+  /// @param author of the request, if the pass has only one
+  public static void record(ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack, Optional<Author> author) {
+ recordChanges(before, draft, now, isAskedBack, author);
     for (var action : draft.batch().actions()) {
       if (action instanceof StoreAction.Put(Service service)
           && before.service(service.id()).isPresent()) {
@@ -70,11 +62,10 @@ public final class RevisionKeeper {
     }
   }
 
-  private static void recordChanges(
-      ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack) {
+  private static void recordChanges(ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack, Optional<Author> author) {
     var changed = new ArrayList<Service>();
     for (var action : draft.batch().actions()) {
-      if (action instanceof StoreAction.Put(Service service) && isChange(before, service)) {
+      if (action instanceof StoreAction.Put(Service service) && (isChange(before, service) || isScaled(before, draft.state(), service))) {
         changed.add(service);
       }
     }
@@ -97,14 +88,16 @@ public final class RevisionKeeper {
     }
     changed.forEach(service -> pinLast(draft, service));
     var recorded = draft.state();
-    var sources = new RevisionSources(before, recorded, isAskedBack);
+    var sources = new RevisionSources(before, recorded, isAskedBack, author);
     for (var service : changed) {
       Revisions.implied(recorded, service, now)
+          .or(() -> Optional.of(service).filter(it -> isScaled(before, recorded, it)).map(it -> Revisions.next(recorded, it, now)))
           .map(revision -> revision.withSource(sources.of(service)))
           .map(revision -> revision.withTrust(RevisionTrust.ofChanged(recorded, service)))
+          .map(it -> InheritedBlame.applied(Revisions.stored(recorded, service.id()), it))
           .ifPresent(draft::put);
     }
-    excess(draft.state()).forEach(id -> draft.remove(ServiceRevision.KIND, id));
+    RevisionLimits.excess(draft.state()).forEach(id -> draft.remove(ServiceRevision.KIND, id));
   }
 
   /// A new service is a change of its stack, if the stack existed.
@@ -113,6 +106,18 @@ public final class RevisionKeeper {
         .service(service.id())
         .map(old -> !Revisions.isSame(old.spec(), service.spec()))
         .orElseGet(() -> !Revisions.group(before, service).isEmpty());
+  }
+
+  /// Whether a command has given a service of `skep up` another number of replicas. A stop and a
+  /// start are no revisions.
+  private static boolean isScaled(ClusterState before, ClusterState after, Service service) {
+    var mode = service.spec().mode();
+    long old = before.service(service.id()).map(it -> it.spec().mode().replicas()).orElse(0L);
+    return service.rules().triesNewVersions()
+        && mode.replicated().isPresent()
+        && old != mode.replicas()
+        && Math.min(old, mode.replicas()) > 0
+        && RevisionTrust.begun(after, service).isEmpty();
   }
 
   /// When an update pins a tag, the previous spec gets the digest that the tasks ran. So does its
@@ -124,87 +129,10 @@ public final class RevisionKeeper {
     }
     var last = stored.getLast();
     var previous = Revisions.kept(service.previousSpec().get());
-    if (ImageName.isPinned(image(previous), image(last.spec()))) {
+    if (ImageName.isPinned(Revisions.image(previous), Revisions.image(last.spec()))) {
       draft.put(last.withSpec(previous));
     }
   }
 
-  private static String image(ServiceSpec spec) {
-    return spec.taskTemplate().containerSpec().image();
-  }
-
-  /// Ids of the revisions to remove. Newer ones get their share of the limits first, and a service
-  /// keeps its current one. It has a gap only after its last good version, which always stays.
-  private static List<String> excess(ClusterState state) {
-    var counted = new TreeSet<String>();
-    state.services().values().stream()
-        .flatMap(Revisions::ownSpecs)
-        .forEach(spec -> counted.addAll(needs(spec)));
-    var newestFirst =
-        state.all(ServiceRevision.KIND).values().stream()
-            .sorted(
-                Comparator.comparingLong((ServiceRevision each) -> each.version().index())
-                    .thenComparing(each -> each.id())
-                    .reversed())
-            .toList();
-    var counts = new TreeMap<String, Integer>();
-    var excess = new ArrayList<String>();
-    long stateBytes = 0;
-    long imageBytes = 0;
-    for (var revision : newestFirst) {
-      int count = counts.merge(revision.serviceId(), 1, Integer::sum);
-      if (count > COUNT_MAX || state.service(revision.serviceId()).isEmpty()) {
-        excess.add(revision.id());
-      } else if (count > 1) {
-        var needs = needs(revision.spec()).stream().filter(id -> !counted.contains(id)).toList();
-        long data = bytes(revision) + needs.stream().mapToLong(id -> fileBytes(state, id)).sum();
-        long images = needs.stream().mapToLong(id -> imageBytes(state, id)).sum();
-        if (stateBytes + data > STATE_BYTES_MAX || imageBytes + images > IMAGE_BYTES_MAX) {
-          excess.add(revision.id());
-          counts.put(revision.serviceId(), COUNT_MAX);
-        } else {
-          stateBytes += data;
-          imageBytes += images;
-          counted.addAll(needs);
-        }
-      }
-    }
-    return withoutLastGood(state, excess);
-  }
-
-  private static List<String> withoutLastGood(ClusterState state, List<String> excess) {
-    var lastGood = new TreeSet<String>();
-    excess.stream()
-        .flatMap(id -> state.object(ServiceRevision.KIND, id).stream())
-        .flatMap(revision -> state.service(revision.serviceId()).stream())
-        .map(Service::stack)
-        .filter(stack -> !stack.isEmpty())
-        .distinct()
-        .forEach(stack ->
-            lastGood.addAll(new Releases(RevisionHistory.ofStack(state, stack)).lastGood()));
-    return excess.stream().filter(id -> !lastGood.contains(id)).toList();
-  }
-
-  /// A spec of very many short entries takes far more memory than its JSON suggests.
-  private static long bytes(ServiceRevision revision) {
-    return Math.max(revision.bytes(), HeapCost.of(revision.spec()) / HeapCost.COPIES);
-  }
-
-  /// Ids of a spec's file data and pushed image.
-  private static List<String> needs(ServiceSpec spec) {
-    var files = spec.taskTemplate().containerSpec().files().stream().map(FileReference::dataId);
-    return Stream.concat(files, PushedImage.idIn(image(spec)).stream()).distinct().toList();
-  }
-
-  private static long fileBytes(ClusterState state, String id) {
-    return state.object(FileVersion.KIND, id).map(file -> file.spec().data().length()).orElse(0);
-  }
-
-  private static long imageBytes(ClusterState state, String id) {
-    return state.object(PushedImage.KIND, id).stream()
-        .flatMap(image -> image.variants().stream())
-        .mapToLong(ImageVariant::size)
-        .max()
-        .orElse(0);
-  }
+  
 }

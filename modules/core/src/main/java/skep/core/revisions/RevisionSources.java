@@ -1,5 +1,6 @@
 package skep.core.revisions;
 
+import skep.model.HistoryEntry.Author;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.core.store.ClusterState;
@@ -13,11 +14,13 @@ import skep.model.StackOrigin;
 ///
 /// @param isAskedBack whether a request of the pass rolled a service back; a job has no status that
 ///   says so
-record RevisionSources(ClusterState before, ClusterState after, Predicate<Service> isAskedBack) {
+/// @param author of the request, if the pass has only one
+record RevisionSources(ClusterState before, ClusterState after, Predicate<Service> isAskedBack, Optional<Author> author) {
 
   /// For a service whose spec has changed in the pass.
   Optional<RevisionSource> of(Service service) {
-    if (isAskedBack.test(service) || service.rollout().isRollback()) {
+    // A small change during a rollback leaves the service's status as it is.
+    if (isAskedBack.test(service) || (service.rollout().isRollback() && service.previousSpec().isEmpty())) {
       // The revision to which a stack returns may be removed before this one.
       return RevisionTrust.deployments(after, service.stack()).stream()
           .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.ROLLBACK)
@@ -31,16 +34,14 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
         .object(StackOrigin.KIND, service.stack())
         .filter(origin -> !earlier.equals(Optional.of(origin)))
         .flatMap(StackOrigin::source)
-        .or(() -> ofVariables(service));
+        .or(() -> ofCommand(service));
   }
 
-  /// A change of variables has no commit, and its author is who has asked for it.
-  private Optional<RevisionSource> ofVariables(Service service) {
-    return RevisionTrust.deployments(after, service.stack()).stream()
-        .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.VARIABLES)
-        .flatMap(each -> each.author().stream())
-        .map(author -> new RevisionSource("", false, author.text(), false, Optional.empty()))
-        .findFirst();
+  /// A change by command has no commit, and its author is who has asked for it.
+  private Optional<RevisionSource> ofCommand(Service service) {
+    return author
+        .filter(_ -> service.rules().usesProjectFiles())
+        .map(it -> new RevisionSource("", false, it.text(), false, Optional.empty()));
   }
 
   /// The source of the release to which an automatic rollback returns.

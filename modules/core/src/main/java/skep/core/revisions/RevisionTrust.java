@@ -1,5 +1,7 @@
 package skep.core.revisions;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import java.util.List;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -10,8 +12,7 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceRevision;
 
-/// Decides which revisions of a stack's services are trusted. Only a deployment that has succeeded
-/// or a completed `service update` makes a new version the service's last good one.
+/// Decides which revisions of a stack's services are trusted. A new version is trusted when its deployment has succeeded. A service that `skep up` has not deployed also has updates without a deployment, which only need to complete.
 public final class RevisionTrust {
   private RevisionTrust() {}
 
@@ -25,18 +26,14 @@ public final class RevisionTrust {
   /// Whether the service's version, or its last deployment, has not succeeded.
   public static boolean isDoubted(ClusterState state, Service service) {
     return Revisions.lastStored(state, service).filter(last -> !last.isTrusted()).isPresent()
-        || deployments(state, service.stack()).reversed().stream()
-            .filter(each -> each.services().stream().anyMatch(it -> it.id().equals(service.id())))
-            .findFirst()
+        || awaiting(state, service).reduce((_, later) -> later)
             .filter(last -> last.verdict() != DeploymentVerdict.SUCCEEDED)
             .isPresent();
   }
 
   /// For a version that was implied until now. A failed repetition does not undo a success.
   static boolean ofImplied(ClusterState state, Service service) {
-    var verdicts =
-        deployments(state, service.stack()).stream()
-            .filter(each -> each.services().stream().anyMatch(it -> it.id().equals(service.id())))
+    var verdicts = awaiting(state, service)
             .map(Deployment::verdict)
             .toList();
     return verdicts.isEmpty() || verdicts.contains(DeploymentVerdict.SUCCEEDED);
@@ -48,7 +45,7 @@ public final class RevisionTrust {
     if (service.stack().isEmpty()) {
       return true;
     }
-    if (deployments(state, service.stack()).stream().anyMatch(each -> each.revision() == 0)) {
+    if (begun(state, service).isPresent()) {
       return false;
     }
     var template = Revisions.kept(service.spec()).taskTemplate();
@@ -59,11 +56,22 @@ public final class RevisionTrust {
         .orElse(service.spec().runsToEnd());
   }
 
+  /// The deployment that this pass has begun for the service.
+  static Optional<Deployment> begun(ClusterState state, Service service) {
+    return awaiting(state, service).filter(it -> it.revision() == 0).findFirst();
+  }
+
+  /// The kept deployments that have changed or awaited the service, oldest first.
+  public static Stream<Deployment> awaiting(ClusterState state, Service service) {
+    return deployments(state, service.stack()).stream()
+        .filter(each -> each.services().stream().anyMatch(it -> it.id().equals(service.id())));
+  }
+
   /// Trusts a version whose update has just completed, unless a deployment judges it. An automatic
   /// rollback, which leaves no previous spec, proves nothing.
   static void afterUpdate(Draft draft, Service before, Service service) {
     var completed = service.updateStatus().flatMap(UpdateStatus::completedAt);
-    if (completed.isEmpty()
+    if (completed.isEmpty() || service.rules().triesNewVersions()
         || completed.equals(before.updateStatus().flatMap(UpdateStatus::completedAt))
         || service.previousSpec().isEmpty()) {
       return;
@@ -88,9 +96,14 @@ public final class RevisionTrust {
     }
   }
 
+  /// Also trusts the earlier revisions of the same trial, which small changes have followed. A
+  /// success ends the mark of a failed trial.
   private static void trust(Draft draft, Service service) {
-    Revisions.lastStored(draft.state(), service)
-        .filter(last -> !last.isTrusted())
-        .ifPresent(last -> draft.put(last.withTrust(true)));
+    var stored = Revisions.stored(draft.state(), service.id());
+    stored.reversed().stream()
+        .takeWhile(it -> !it.isTrusted() && Revisions.hasSameTasks(it.spec(), stored.getLast().spec()))
+        .filter(it -> it.equals(stored.getLast()) || !it.isBad() || it.blame().isPresent())
+        .map(it -> it.withTrust(true).withBad(it.blame().map(_ -> true)))
+        .forEach(draft::put);
   }
 }

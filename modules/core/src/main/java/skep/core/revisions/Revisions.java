@@ -38,7 +38,7 @@ public final class Revisions {
     return all;
   }
 
-  static List<ServiceRevision> stored(ClusterState state, String serviceId) {
+  public static List<ServiceRevision> stored(ClusterState state, String serviceId) {
     return List.copyOf(
         state
             .all(ServiceRevision.KIND)
@@ -56,11 +56,15 @@ public final class Revisions {
   ///
   /// @param changedAt when it got the spec, if it has ever changed
   static Optional<ServiceRevision> implied(ClusterState state, Service service, Instant changedAt) {
+    return lastStored(state, service).filter(it -> isSame(it.spec(), service.spec())).isPresent()
+        ? Optional.empty()
+        : Optional.of(next(state, service, changedAt));
+  }
+
+  /// The revision for the service's spec that follows the stored ones.
+  static ServiceRevision next(ClusterState state, Service service, Instant changedAt) {
     var stored = stored(state, service.id());
     var spec = kept(service.spec());
-    if (!stored.isEmpty() && isSame(stored.getLast().spec(), spec)) {
-      return Optional.empty();
-    }
     long stackNumber =
         group(state, service).stream()
             .flatMap(member -> stored(state, member.id()).stream())
@@ -72,15 +76,14 @@ public final class Revisions {
     boolean isUndone = !stored.isEmpty() && service.previousSpec().isEmpty();
     boolean isOriginal =
         stored.isEmpty() && service.previousSpec().stream().allMatch(old -> isSame(old, spec));
-    return Optional.of(
-        ServiceRevision.of(
+    return ServiceRevision.of(
                 service.id(),
                 stored.isEmpty() ? 1 : stored.getLast().number() + 1,
                 isUndone ? stackNumber : stackNumber + 1,
                 isOriginal ? service.createdAt() : changedAt,
                 spec)
             .withSource(
-                stored.isEmpty() ? RevisionSources.ofFirst(state, service) : Optional.empty()));
+                stored.isEmpty() ? RevisionSources.ofFirst(state, service) : Optional.empty());
   }
 
   /// The part of a spec that a revision keeps. A restart or a new login is not a revision.
@@ -99,15 +102,25 @@ public final class Revisions {
 
   /// Whether a stack's rollback from one spec to the other would change nothing.
   static boolean isSameVersion(ClusterState state, ServiceSpec one, ServiceSpec other) {
-    var returned = KeptBackups.rolledBack(withReplicasOf(one, other), other);
-    return isAlike(state, returned, other);
+    var plain = KeptBackups.rolledBack(withReplicasOf(one, other), other);
+    var rotated = ReturnedSpecs.rolledBack(state, plain, other);
+    return isAlike(state, plain, other) || (!rotated.equals(plain) && isAlike(state, rotated, other));
+  }
+
+  /// Whether a change from one spec to the other replaces no task, unless it asks for a restart.
+  public static boolean hasSameTasks(ServiceSpec one, ServiceSpec other) {
+    return kept(one).taskTemplate().isEquivalent(kept(other).taskTemplate())
+        && containerPorts(one).equals(containerPorts(other));
+  }
+
+  private static List<String> containerPorts(ServiceSpec spec) {
+    return Service.created("", Instant.EPOCH, spec, ClusterObject.Version.NONE).containerPorts();
   }
 
   /// Whether the [#difference] is empty. Each status request asks this for many revisions. Most
   /// revisions differ in their image, so comparing the images first avoids the comparison as JSON.
   static boolean isAlike(ClusterState state, ServiceSpec one, ServiceSpec other) {
-    var image = one.taskTemplate().containerSpec().image();
-    return image.equals(other.taskTemplate().containerSpec().image())
+    return image(one).equals(image(other))
         && difference(state, one, other).isEmpty();
   }
 
@@ -161,6 +174,10 @@ public final class Revisions {
     var held = service.rollout().keptByHold();
     return Stream.of(Optional.of(service.spec()), service.previousSpec(), held)
         .flatMap(Optional::stream);
+  }
+
+  static String image(ServiceSpec spec) {
+    return spec.taskTemplate().containerSpec().image();
   }
 
   /// What differs, for people.

@@ -122,7 +122,6 @@ final class CanariesTest {
                 new VisitorTerms(urlTimeout, true),
                 false,
                 List.of(),
-                0,
                 false));
     return ModelJson.read(StackChanges.class, world.ask(request));
   }

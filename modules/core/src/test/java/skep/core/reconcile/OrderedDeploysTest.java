@@ -67,7 +67,7 @@ final class OrderedDeploysTest {
     var result =
         new ControlHandler(draft, world.now(), () -> "s" + ++ids, SampleGroup.alone())
             .handle(request);
-    RevisionKeeper.record(world.state(), draft, world.now(), _ -> false);
+    RevisionKeeper.record(world.state(), draft, world.now(), _ -> false, java.util.Optional.empty());
     world.commit(draft);
     world.settle();
     return result;
@@ -415,7 +415,7 @@ final class OrderedDeploysTest {
     up(web(3), migrate(3));
     end("migrate", TaskState.FAILED);
 
-    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, false, false));
     later();
     assertThat(images("web")).containsExactly("web:1");
   }
@@ -440,7 +440,7 @@ final class OrderedDeploysTest {
     assertThat(images("report")).isEmpty();
 
     if (isRollback) {
-      ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false));
+      ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, false, false));
     } else {
       up(report(3), migrate(3));
     }
@@ -540,13 +540,13 @@ final class OrderedDeploysTest {
   @Test
   void no_rollback_releases_code_whose_migration_has_not_completed() {
     failedRelease();
-    ask(new ControlRequest.RollBack("migrate", false, 1, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("migrate", false, 1, Duration.ZERO, false, false));
     end("migrate", TaskState.COMPLETE);
     assertThat(hold("web")).isEqualTo("waits for migrate, which was rolled back");
 
     up(web(3), migrate(3));
     end("migrate", TaskState.FAILED);
-    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, false, false));
     later();
     assertThat(service("web").spec().taskTemplate().containerSpec().image()).isEqualTo("web:2");
     assertThat(images("web")).containsExactly("web:1");

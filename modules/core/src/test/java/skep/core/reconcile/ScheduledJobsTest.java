@@ -171,7 +171,7 @@ class ScheduledJobsTest {
     var health = ServiceHealth.of(fixed, row().tasks(), world.state()::node, world.now());
 
     assertThat(health.state()).isEqualTo(ServiceState.FAILING);
-    assertThat(UpdateBlame.fitsUpdate(health)).isFalse();
+    assertThat(UpdateBlame.fitsUpdate(health, false)).isFalse();
   }
 
   @Test

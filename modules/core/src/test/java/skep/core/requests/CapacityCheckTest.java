@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import skep.core.revisions.RevisionLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,7 +96,7 @@ class CapacityCheckTest {
                     new ControlHandler(own, world.now(), () -> "id" + ++ids, SampleGroup.alone()));
     new ChangeRecorder(before, request.operation(), Author.of("ann", "", "n1"), world.now())
         .record(draft, handled.actions());
-    RevisionKeeper.record(before, draft, world.now(), _ -> false);
+    RevisionKeeper.record(before, draft, world.now(), _ -> false, java.util.Optional.empty());
     world.commit(draft);
   }
 
@@ -285,10 +286,10 @@ class CapacityCheckTest {
     assertThat(service("fresh").spec().mode().replicas()).isEqualTo(3);
     ask(stack(withEnv(StoredObjects.spec("shop_web", 3), "A=3", "B=2")));
     update("shop_web", spec -> withEnv(spec, "A=3"));
-    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, false, false));
     assertThat(service("shop_web").spec().taskTemplate().containerSpec().env())
         .contains("A=" + LONG);
-    ask(new ControlRequest.RollBack("shop_web", false, 2, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("shop_web", false, 2, Duration.ZERO, false, false));
     ask(new ControlRequest.RestartTask(world.state().tasks().firstKey()));
     for (var availability : List.of(Availability.DRAIN, Availability.ACTIVE)) {
       var node = world.state().node("n1").orElseThrow();
@@ -338,7 +339,7 @@ class CapacityCheckTest {
     }
 
     assertThat(capacity().requested()).isLessThanOrEqualTo(requested);
-    assertThat(world.state().all(ServiceRevision.KIND)).hasSize(RevisionKeeper.COUNT_MAX);
+    assertThat(world.state().all(ServiceRevision.KIND)).hasSize(RevisionLimits.COUNT_MAX);
     assertThat(world.state().tasks().values())
         .hasSizeLessThanOrEqualTo(2)
         .anyMatch(task -> task.state() == TaskState.RUNNING && task.spec().forceUpdate() == 30);
@@ -362,10 +363,10 @@ class CapacityCheckTest {
       ask(new CreateService(StoredObjects.spec(name, 8_000)));
       update(name, spec -> spec.withMode(ServiceMode.replicated(0)));
     }
-    ask(new ControlRequest.RollBack("a", false, 1, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("a", false, 1, Duration.ZERO, false, false));
 
     assertThatThrownBy(
-            () -> ask(new ControlRequest.RollBack("b", false, 1, Duration.ZERO, 0, false)))
+            () -> ask(new ControlRequest.RollBack("b", false, 1, Duration.ZERO, false, false)))
         .hasMessageContaining("8000 replicas do " + REFUSED);
   }
 

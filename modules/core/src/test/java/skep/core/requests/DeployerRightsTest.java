@@ -159,8 +159,8 @@ class DeployerRightsTest extends DeployerFixture {
     var previous = service("shop_web").previousSpec().orElseThrow();
     long version = service("shop_web").version().index();
     refused(DEPLOYER, new UpdateService("shop_web", version, previous, true), text);
-    refused(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO, 0, false), text);
-    refused(DEPLOYER, new RollBack("shop", true, 2, Duration.ZERO, 0, false), text);
+    refused(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO, false, false), text);
+    refused(DEPLOYER, new RollBack("shop", true, 2, Duration.ZERO, false, false), text);
   }
 
   @Test
@@ -197,7 +197,7 @@ class DeployerRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(web));
     world.settle();
     ask(DEPLOYER, update(web.withMode(ServiceMode.replicated(2))));
-    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, 0, false));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, false, false));
     assertThat(AccessRules.checkEntry(CI, world.state(), service("shop_web"))).isEmpty();
     ask(DEPLOYER, down("shop"));
     assertThat(world.state().serviceIds()).containsOnlyKeys("blog_web");
@@ -385,7 +385,7 @@ class DeployerRightsTest extends DeployerFixture {
     ask(ADMIN, deploy(spec("shop_web", "C.Image='myapp'")));
     ask(DEPLOYER, push("myapp", 'f'));
     ask(DEPLOYER, deploy(spec("shop_web", "C.Image='myapp'")));
-    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, 0, false));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, false, false));
 
     var shown = Owners.images(CI, world.state());
     assertThat(world.state().all(PushedImage.KIND).values().stream().map(shown))

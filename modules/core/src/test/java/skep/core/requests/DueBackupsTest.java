@@ -135,7 +135,7 @@ final class DueBackupsTest extends DeployerFixture {
     deployed(spec("shop_db", PROJECT, DATA, "C.Env=['A=1']"));
     ask(DEPLOYER, deploy(spec("shop_db", PROJECT, DATA, "C.Env=['A=2']")));
 
-    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, 0, false));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, false, false));
     assertThat(plan().flatMap(BackupPlan::schedule)).isPresent();
   }
 

@@ -71,7 +71,6 @@ class InPlaceRulesTest extends DeployerFixture {
             VisitorTerms.NONE,
             false,
             List.of(),
-            0,
             false);
     return new DeployStack(
         "shop",
@@ -136,7 +135,7 @@ class InPlaceRulesTest extends DeployerFixture {
 
     ask(ADMIN, up(Optional.empty(), true, spec("shop_web"), spec("shop_db")));
     conflicts(
-        new RollBack("shop", true, 1, Duration.ZERO, 0, false),
+        new RollBack("shop", true, 1, Duration.ZERO, false, false),
         "would run in place, and stack shop does not");
   }
 
@@ -145,7 +144,7 @@ class InPlaceRulesTest extends DeployerFixture {
     deployInPlace();
     var web = at(SITE, "shop_web");
     ask(ADMIN, update(web.withMode(ServiceMode.replicated(2))));
-    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, false, false));
     ask(ADMIN, new CreateService(job(web)));
     var read = new TreeMap<String, Version>();
     List.of("shop_web", "shop_db").forEach(name -> read.put(name, service(name).version()));

@@ -111,7 +111,7 @@ class LastingRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(spec("shop_web", GUARDED.formatted("http://bank_auth:9900"))));
     ask(DEPLOYER, update(spec("shop_web")));
     ask(ADMIN, deploy(spec("bank_auth")));
-    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, false, false));
 
     assertThat(authServer("a.shop.test")).contains("is not a service of stack shop");
   }
@@ -362,10 +362,10 @@ class LastingRightsTest extends DeployerFixture {
     world.service("large", 10_000);
 
     assertThatThrownBy(
-            () -> ask(DEPLOYER, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false)))
+            () -> ask(DEPLOYER, new RollBack("shop_web", false, 1, Duration.ZERO, false, false)))
         .hasMessageContaining("does not fit");
-    ask(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO, 0, false));
-    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false));
+    ask(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO, false, false));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, false, false));
     ask(DEPLOYER, down("shop"));
   }
 

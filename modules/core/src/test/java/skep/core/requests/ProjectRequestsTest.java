@@ -40,7 +40,7 @@ class ProjectRequestsTest {
     now = now.plusSeconds(1);
     var draft = new Draft(state);
     new ControlHandler(draft, now, () -> "id" + ++ids, SampleGroup.alone()).handle(request);
-    RevisionKeeper.record(state, draft, now, _ -> false);
+    RevisionKeeper.record(state, draft, now, _ -> false, java.util.Optional.empty());
     state = StoredObjects.applied(state, draft.batch());
   }
 
@@ -120,7 +120,7 @@ class ProjectRequestsTest {
     up(Version.NONE, "three", "web:2", "db:1");
     up(Version.NONE, "four", "web:3", "db:2");
 
-    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, false, false));
 
     assertThat(source("web")).contains("two");
     assertThat(source("db")).contains("three");

@@ -64,7 +64,7 @@ class RollbacksTest {
     now = now.plusSeconds(1);
     var draft = new Draft(state);
     var result = new ControlHandler(draft, now, () -> "id" + ++ids, GROUP).handle(request);
-    RevisionKeeper.record(state, draft, now, service -> Rollbacks.concerns(request, service));
+    RevisionKeeper.record(state, draft, now, service -> Rollbacks.concerns(request, service), java.util.Optional.empty());
     new FileVersionReaper()
         .reconcile(new Reconciler.Inputs(draft.state(), Dirty.everything(state), now, () -> ""))
         .decisions()
@@ -130,11 +130,11 @@ class RollbacksTest {
     assertThat(NamedImages.of(state).keys()).contains("app:3").doesNotContain("app:2");
     assertThat(state.all(FileVersion.KIND)).hasSize(9);
     assertThatThrownBy(
-            () -> ask(new ControlRequest.RollBack("web", false, 2, Duration.ZERO, 0, false)))
+            () -> ask(new ControlRequest.RollBack("web", false, 2, Duration.ZERO, false, false)))
         .hasMessage(
             "service web has no revision 2 any more; choose one from `skep service revisions web` (oldest 3, current 12)");
 
-    ask(new ControlRequest.RollBack("web", false, 3, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("web", false, 3, Duration.ZERO, false, false));
 
     assertThat(container("web").image()).isEqualTo("app:3");
     assertThat(config()).isEqualTo("v3");
@@ -150,7 +150,7 @@ class RollbacksTest {
 
     assertThat(Rollbacks.history(state, "shop", true).changes(2))
         .containsExactly("db: Image: pg:1 -> pg:2");
-    assertThat(ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false)))
+    assertThat(ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, false, false)))
         .contains("cache was created after release 2");
 
     assertThat(
@@ -171,7 +171,7 @@ class RollbacksTest {
     var draft = new Draft(state);
 
     draft.put(web.withSpec(web.previousSpec().orElseThrow()).withPreviousSpec(Optional.empty()));
-    RevisionKeeper.record(state, draft, now, _ -> false);
+    RevisionKeeper.record(state, draft, now, _ -> false, java.util.Optional.empty());
     state = StoredObjects.applied(state, draft.batch());
 
     assertThat(numbers("web")).containsExactly(1L, 2L, 3L);
@@ -221,7 +221,7 @@ class RollbacksTest {
     assertThat(target()).contains(2L);
     assertThat(numbers("shop")).hasSize(11).startsWith(2L, 16L);
 
-    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, false, false));
 
     assertThat(List.of(container("web").image(), container("db").image(), config()))
         .containsExactly("app:2", "pg:1", "v2");
@@ -280,7 +280,7 @@ class RollbacksTest {
     up("c", "web=app:1", "db=pg:2");
     up("d", "web=app:2", "db=pg:2");
     deploy("one", "web=app:3", "db=pg:2");
-    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, false, false));
 
     assertThat(sources("shop")).containsExactly("a", "c", "d", "", "c<2");
     assertThat(sources("web")).containsExactly("a", "d", "", "a<1");
@@ -297,7 +297,7 @@ class RollbacksTest {
         web.withSpec(web.previousSpec().orElseThrow())
             .withPreviousSpec(Optional.empty())
             .withUpdateStatus(Optional.of(UpdateStatus.rollingBack(now, "failed"))));
-    RevisionKeeper.record(state, draft, now, _ -> false);
+    RevisionKeeper.record(state, draft, now, _ -> false, java.util.Optional.empty());
     state = StoredObjects.applied(state, draft.batch());
 
     assertThat(sources("web")).containsExactly("a", "b", "a<1");

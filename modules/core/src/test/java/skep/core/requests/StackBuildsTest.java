@@ -73,7 +73,6 @@ class StackBuildsTest extends DeployerFixture {
             VisitorTerms.NONE,
             false,
             List.of(named),
-            0,
             false);
     return new DeployStack(
         plain.stack(),

@@ -216,14 +216,13 @@ record Diagnoses(
     problems.stream()
         .filter(problem -> !caused.contains(problem) && failsWithout(problem, broken))
         .forEach(consequences::add);
-    boolean hasFailed =
-        !revisions.isEmpty()
-            && revisions.getLast().deployment().stream()
-                .anyMatch(it -> it.verdict() == DeploymentVerdict.FAILED);
-    var release =
-        revisions.isEmpty()
-            ? "the last release"
-            : revisions.getLast().deployment().map(Deployment::title).orElse("the last update");
+    var last = Optional.of(revisions).filter(it -> !it.isEmpty()).map(RevisionInfo::lastJudged);
+    var blamed =
+        last.flatMap(own -> revisions.stream().filter(it -> it.number() == own.blamedWith()).findFirst())
+            .or(() -> last)
+            .flatMap(RevisionInfo::deployment);
+    boolean hasFailed = blamed.filter(it -> it.verdict() == DeploymentVerdict.FAILED).isPresent();
+    var release = blamed.map(Deployment::title).orElse(last.isEmpty() ? "the last release" : "the last update");
     return Optional.of(
         new Diagnosis(
             hasFailed ? release + " has failed" : "the trouble began with " + release,

@@ -114,7 +114,7 @@ public final class ProjectCheck {
       sheet.unknown(StatusTopic.RELEASE, why, releases);
       return;
     }
-    var revision = records.revisions().getLast();
+    var revision = RevisionInfo.lastJudged(records.revisions());
     var text =
         screen.isPresent()
             ? ReleaseText.of(revision, records.revisions(), now).line(screen.getAsInt() - MARGINS)

@@ -110,7 +110,7 @@ record ReleaseBlame(
     var end = update.flatMap(UpdateStatus::completedAt);
     var own = List.of(row.name());
     var unproven = service.rollout().isPaused() ? own : List.<String>of();
-    return Optional.of(new SuspectRelease("", "", since, since, end, own, unproven, List.of()));
+    return Optional.of(new SuspectRelease("", "", since, since, end, own, unproven, List.of(), List.of()));
   }
 
   private boolean isBlamed(SuspectRelease release, Problem problem, ServiceHealth row) {
@@ -187,13 +187,14 @@ record ReleaseBlame(
             && !release.unproven().contains(row.name())
             && row.running() == row.desired()
             && release.judgedAt().filter(failedAt::isBefore).isPresent();
+    // A version that has inherited the blame may only take longer to fail, as with a higher limit.
+    boolean inherits = release.inheriting().contains(row.name());
     return release.services().contains(row.name())
         && !isExcused
         && HalfWrittenNetworks.rejected(row).isEmpty()
         && !(needsSamePorts
             && (ServiceRemedies.lacksPort(row) || ServiceRemedies.isPausedByPort(row)))
-        && (isBlocked || UpdateBlame.fitsUpdate(row))
-        && (release.unproven().contains(row.name()) || isOnProbation(release, time))
+        && (isBlocked || UpdateBlame.fitsUpdate(row, inherits)) && (release.unproven().contains(row.name()) || inherits || isOnProbation(release, time))
         && row.tasks().stream()
             .filter(task -> task.isFailed() && !task.isInterrupted())
             .filter(task -> !task.task().createdAt().isBefore(release.goodFrom()))

@@ -16,7 +16,7 @@ import skep.protocol.RevisionInfo;
 ///
 /// @param commit abbreviated; empty if none is known
 /// @param subject the commit's subject in quotes, or else what the release has changed
-/// @param author of the commit; empty for a rollback or a change of variables
+/// @param author of the commit, or who has made a change by command
 public record ReleaseText(long number, String commit, String subject, String author, String age) {
 
   /// @param all the project's releases, oldest first
@@ -33,7 +33,7 @@ public record ReleaseText(long number, String commit, String subject, String aut
         release.number(),
         SafeText.line(commit(source, release, all)),
         SafeText.line(subject),
-        source.isRollback() || source.commit().isEmpty() ? "" : SafeText.line(source.author()),
+        SafeText.line(release.commandAuthor().orElse(source.isRollback() || source.commit().isEmpty() ? "" : source.author())),
         BackupText.ago(release.createdAt(), now));
   }
 
@@ -43,17 +43,18 @@ public record ReleaseText(long number, String commit, String subject, String aut
     return release.takenBack().orElse(release.source());
   }
 
-  /// A change of variables keeps the code of the release before it. After a failure, services may
+  /// A change by command keeps the code of the release before it, unless it changes an image. After a failure, services may
   /// run different commits, so none is named.
   private static String commit(
       RevisionSource source, RevisionInfo release, List<RevisionInfo> all) {
     var cause = release.deployment().map(Deployment::cause);
-    if (!source.commit().isEmpty() || !cause.equals(Optional.of(DeploymentCause.VARIABLES))) {
+    boolean isEdit = release.isMinor() || cause.equals(Optional.of(DeploymentCause.EDIT));
+ if (!source.commit().isEmpty() || !isEdit || release.changesImages()) {
       return source.shortCommit();
     }
     return all.stream()
         .filter(it -> it.number() == release.number() - 1)
-        .filter(it -> it.hasSucceeded() || it.rollbackTo() != 0)
+        .filter(it -> it.hasSucceeded() || it.rollbackTo() != 0 || !it.sequel().isEmpty())
         .findFirst()
         .map(before -> commit(before.source(), before, all))
         .orElse("");

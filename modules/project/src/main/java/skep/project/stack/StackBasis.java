@@ -127,7 +127,7 @@ public final class StackBasis {
         now.deployments().reversed().stream().filter(each -> !known.contains(each.id())).toList();
     var rival =
         added.stream()
-            .filter(each -> each.changesServices() && each.cause() != DeploymentCause.VARIABLES)
+            .filter(each -> each.changesServices() && each.cause() != DeploymentCause.EDIT)
             .filter(each -> !isIncluded.test(each.source()))
             .findFirst();
     // If all that are kept are new, a rival may be among those that were dropped.
@@ -141,8 +141,10 @@ public final class StackBasis {
   public Optional<Deployment> runningCode() {
     return state.stream()
         .flatMap(it -> it.deployments().reversed().stream())
-        .filter(each -> each.changesServices() && each.cause() != DeploymentCause.VARIABLES)
-        .filter(each -> each.verdict() != Deployment.DeploymentVerdict.ROLLED_BACK)
+        .filter(each -> each.changesServices() && each.cause() != DeploymentCause.EDIT)
+ // The rollback of one service leaves the code of the others.
+ .filter(each -> !each.source().equals(RevisionSource.NONE.withRollback(true)))
+ .filter(each -> each.verdict() != Deployment.DeploymentVerdict.ROLLED_BACK)
         .findFirst();
   }
 

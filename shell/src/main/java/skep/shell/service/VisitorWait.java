@@ -1,4 +1,4 @@
-package skep.shell.stack;
+package skep.shell.service;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,13 +15,12 @@ import skep.model.Deployment;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.UrlCheck;
 import skep.shell.command.CommandContext;
-import skep.shell.service.RolloutText;
 import skep.shell.terminal.LiveTable.RowState;
 import skep.shell.terminal.LiveTable.TableRow;
 
-/// The part of a [StackWait] that concerns the visitors: the leader's comparisons and its check of
+/// The part of a wait that concerns the visitors: the leader's comparisons and its check of
 /// the URLs. Used for one wait.
-final class VisitorWait {
+public final class VisitorWait {
   /// Time for the leader's last requests, and for old tasks that stay in doubt.
   private static final Duration MARGIN = Duration.ofMinutes(1);
 
@@ -41,14 +40,14 @@ final class VisitorWait {
 
   /// @param isNeeded whether the command's exit code depends on the visitors
   /// @param limit the command's timeout, if it is binding
-  VisitorWait(CommandContext context, boolean isNeeded, Optional<Duration> limit) {
+  public VisitorWait(CommandContext context, boolean isNeeded, Optional<Duration> limit) {
     this.context = context;
     this.isNeeded = isNeeded;
     this.limit = limit;
   }
 
   /// @return whether the command has waited enough, although there is no verdict
-  boolean observe(Deployment deployment) {
+  public boolean observe(Deployment deployment) {
     for (var rollout : deployment.services()) {
       rollout.comparison().filter(it -> isAwaited(it.urlTimeout())).ifPresent(this::observe);
     }
@@ -78,18 +77,18 @@ final class VisitorWait {
 
   /// Whether the leader is within the time of a check, so that the command's timeout does not
   /// count.
-  boolean isAhead() {
+  public boolean isAhead() {
     return context.pacer().now().isBefore(waitsUntil);
   }
 
   /// What the line of a service says about its comparison and its deadline.
-  String note(ServiceRollout rollout) {
+  public String note(ServiceRollout rollout) {
     var why = RolloutText.doubt(rollout).map("  "::concat).orElse("");
     return SafeText.line(why) + rollout.waitsUntil().map(this::until).orElse("");
   }
 
   /// The line about a URL that has not responded well yet.
-  Optional<String> line(Deployment deployment) {
+  public Optional<String> line(Deployment deployment) {
     return deployment
         .urlCheck()
         .filter(check -> isNeeded && check.isRunning() && !check.reason().isEmpty())
@@ -97,7 +96,7 @@ final class VisitorWait {
   }
 
   /// The table's row for the check of the project's URL.
-  Optional<TableRow> row(Deployment deployment) {
+  public Optional<TableRow> row(Deployment deployment) {
     return deployment
         .urlCheck()
         .filter(check -> check.isRunning() && !check.reason().isEmpty())
@@ -114,7 +113,7 @@ final class VisitorWait {
   ///
   /// @param advice adds a rollback to a hint, if one helps
   /// @throws UserError if the deployment has failed its visitors, and the command depends on that
-  void finish(Deployment deployment, UnaryOperator<String> advice) {
+  public void finish(Deployment deployment, UnaryOperator<String> advice) {
     var stack = deployment.stack();
     if (deployment.hasFailedVisitors()) {
       var logs = deployment.urlCheck().map(UrlCheck::hint).filter(it -> !it.isEmpty());
