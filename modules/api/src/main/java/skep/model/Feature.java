@@ -21,4 +21,7 @@ public record Feature(String name, int level) {
 
   /// See [ServiceRevision.Blame].
   public static final Feature BLAME = new Feature("the record of a blamed release", LEVEL);
+
+  /// A secret or config has a [Rotation].
+  public static final Feature ROTATIONS = new Feature("keeping data that a command has set", LEVEL);
 }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.model.Rotation.RotationStage;
 import skep.model.TaskSpec.LogDriver;
 
 /// A file that the swarm stores for services: a secret or a config. The API never returns the data
@@ -18,6 +19,21 @@ public sealed interface StoredFile extends ClusterObject {
 
   /// The version of the data (skep's field). Data under one version id never changes.
   String versionId();
+
+  /// Present if a command has replaced data that came from a project's file (skep's field).
+  Optional<Rotation> rotation();
+
+  StoredFile withRotation(Optional<Rotation> rotation);
+
+  /// Whether the current data came from a command, and not from a deployment of its project.
+  default boolean isSetByCommand() {
+    return rotation().filter(it -> it.stage() != RotationStage.SUPERSEDED).isPresent();
+  }
+
+  @Override
+  default Feature feature() {
+    return rotation().isPresent() ? Feature.ROTATIONS : Feature.NONE;
+  }
 
   /// The same object with a new spec.
   ///
@@ -179,7 +195,8 @@ public sealed interface StoredFile extends ClusterObject {
       @Json.Property("CreatedAt") Instant createdAt,
       @Json.Property("UpdatedAt") Instant updatedAt,
       @Json.Property("Spec") FileSpec spec,
-      @Json.Property("SkepVersionID") String versionId)
+      @Json.Property("SkepVersionID") String versionId,
+      @Json.Property("SkepRotation") Optional<Rotation> rotation)
       implements StoredFile {
     public static final ObjectKind<Secret> KIND =
         new ObjectKind<>("Secret", "SECRET", Secret.class, Access.FULL)
@@ -191,11 +208,12 @@ public sealed interface StoredFile extends ClusterObject {
       version = Fields.or(version, Version.NONE);
       spec = Fields.need(spec, "Spec");
       versionId = Fields.text(versionId).isEmpty() ? id : versionId;
+      rotation = Fields.option(rotation);
     }
 
     /// A new secret.
     public Secret(String id, Instant now, FileSpec spec) {
-      this(id, Version.NONE, now, now, spec, id);
+      this(id, Version.NONE, now, now, spec, id, Optional.empty());
     }
 
     @Override
@@ -210,17 +228,29 @@ public sealed interface StoredFile extends ClusterObject {
 
     @Override
     public Secret withVersion(Version version) {
-      return new Secret(id, version, createdAt, updatedAt, spec, versionId);
+      return new Secret(id, version, createdAt, updatedAt, spec, versionId, rotation);
     }
 
     @Override
     public Secret withSpec(FileSpec spec, String versionId, Instant now) {
-      return new Secret(id, version, createdAt, now, spec, versionId);
+      return new Secret(id, version, createdAt, now, spec, versionId, rotation);
+    }
+
+    @Override
+    public Secret withRotation(Optional<Rotation> rotation) {
+      return new Secret(id, version, createdAt, updatedAt, spec, versionId, rotation);
     }
 
     @Override
     public Secret withoutData() {
-      return new Secret(id, version, createdAt, updatedAt, spec.withData(""), versionId);
+      return new Secret(
+          id,
+          version,
+          createdAt,
+          updatedAt,
+          spec.withData(""),
+          versionId,
+          rotation.map(Rotation::redacted));
     }
   }
 
@@ -232,7 +262,8 @@ public sealed interface StoredFile extends ClusterObject {
       @Json.Property("CreatedAt") Instant createdAt,
       @Json.Property("UpdatedAt") Instant updatedAt,
       @Json.Property("Spec") FileSpec spec,
-      @Json.Property("SkepVersionID") String versionId)
+      @Json.Property("SkepVersionID") String versionId,
+      @Json.Property("SkepRotation") Optional<Rotation> rotation)
       implements StoredFile {
     public static final ObjectKind<Config> KIND =
         new ObjectKind<>("Config", "CONFIG", Config.class, Access.FULL);
@@ -243,11 +274,12 @@ public sealed interface StoredFile extends ClusterObject {
       version = Fields.or(version, Version.NONE);
       spec = Fields.need(spec, "Spec");
       versionId = Fields.text(versionId).isEmpty() ? id : versionId;
+      rotation = Fields.option(rotation);
     }
 
     /// A new config.
     public Config(String id, Instant now, FileSpec spec) {
-      this(id, Version.NONE, now, now, spec, id);
+      this(id, Version.NONE, now, now, spec, id, Optional.empty());
     }
 
     @Override
@@ -256,18 +288,35 @@ public sealed interface StoredFile extends ClusterObject {
     }
 
     @Override
+    public Config redacted() {
+      return withRotation(rotation.map(Rotation::redacted));
+    }
+
+    @Override
     public Config withVersion(Version version) {
-      return new Config(id, version, createdAt, updatedAt, spec, versionId);
+      return new Config(id, version, createdAt, updatedAt, spec, versionId, rotation);
     }
 
     @Override
     public Config withSpec(FileSpec spec, String versionId, Instant now) {
-      return new Config(id, version, createdAt, now, spec, versionId);
+      return new Config(id, version, createdAt, now, spec, versionId, rotation);
+    }
+
+    @Override
+    public Config withRotation(Optional<Rotation> rotation) {
+      return new Config(id, version, createdAt, updatedAt, spec, versionId, rotation);
     }
 
     @Override
     public Config withoutData() {
-      return new Config(id, version, createdAt, updatedAt, spec.withData(""), versionId);
+      return new Config(
+          id,
+          version,
+          createdAt,
+          updatedAt,
+          spec.withData(""),
+          versionId,
+          rotation.map(Rotation::redacted));
     }
   }
 

@@ -176,8 +176,12 @@ public final class ControlHandler {
   private String updateFile(ControlRequest.UpdateFile update) {
     var before = Lookup.find(draft.state(), update.kind(), update.name());
     inSequence(update.version(), before.version());
+    var rotation =
+        isInDeployment
+            ? Rotations.afterDeployment(before, update.spec())
+            : Rotations.afterCommand(draft.state(), before, update.spec());
     new FileRules(draft.state(), update.kind())
-        .updated(before, now, update.spec(), ids)
+        .updated(before, now, update.spec(), rotation, ids)
         .forEach(draft::add);
     if (update.rollTimeout().isPresent()) {
       for (var service : draft.state().services().values()) {

@@ -25,6 +25,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Limits;
+import skep.model.Rotation;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile;
@@ -66,7 +67,12 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
   ///
   /// @param ids new object ids
   /// @throws ControlException with the reason, which never contains the data
-  List<StoreAction> updated(StoredFile before, Instant now, FileSpec spec, Supplier<String> ids) {
+  List<StoreAction> updated(
+      StoredFile before,
+      Instant now,
+      FileSpec spec,
+      Optional<Rotation> rotation,
+      Supplier<String> ids) {
     check(spec);
     if (!before.name().equals(spec.name())) {
       throw invalid("renaming a %s is not supported".formatted(kind.word()));
@@ -74,8 +80,9 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     if (spec.equals(before.spec())) {
       return List.of();
     }
+    var noted = before.withRotation(rotation);
     if (spec.isSameData(before.spec())) {
-      return List.of(new StoreAction.Put(before.withSpec(spec, before.versionId(), now)));
+      return List.of(new StoreAction.Put(noted.withSpec(spec, before.versionId(), now)));
     }
     // Services that were rolled back to this data, or never left it, are up to date again.
     var known = versions(before).filter(version -> version.spec().isSameData(spec)).findFirst();
@@ -88,7 +95,7 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     }
     requireRoom(spec, gone);
     var versionId = known.map(FileVersion::id).orElseGet(ids);
-    actions.add(new StoreAction.Put(before.withSpec(spec, versionId, now)));
+    actions.add(new StoreAction.Put(noted.withSpec(spec, versionId, now)));
     // An entry of the log may end after any action, so data has its new place first.
     known.ifPresent(version -> actions.add(new StoreAction.Remove(FileVersion.KIND, version.id())));
     return List.copyOf(actions);

@@ -1,0 +1,61 @@
+package skep.core.requests;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.core.revisions.Revisions;
+import skep.core.store.ClusterState;
+import skep.model.Feature;
+import skep.model.Rotation;
+import skep.model.Rotation.RotationStage;
+import skep.model.StoredFile;
+import skep.model.StoredFile.Config;
+import skep.model.StoredFile.FileSpec;
+import skep.text.Hashes;
+
+/// Keeps the [Rotation] of a secret or config. With it, a deployment can tell a file that a command
+/// has overtaken from one that somebody has edited since.
+final class Rotations {
+  private static final int HASHES_MAX = 10;
+
+  private Rotations() {}
+
+  /// Returns the rotation that `file` has after a command has given it `spec`. Only the projects of
+  /// `skep up` have one.
+  static Optional<Rotation> afterCommand(ClusterState state, StoredFile file, FileSpec spec) {
+    if (spec.data().equals(file.spec().data())
+        || file.stack().isEmpty()
+        || !state.managersWithout(Feature.ROTATIONS).isEmpty()
+        || Revisions.servicesOf(state, file.stack()).stream()
+            .noneMatch(service -> service.spec().rules().usesProjectFiles())) {
+      return file.rotation();
+    }
+    var newest = isAhead(file) ? Stream.<String>empty() : Stream.of(hash(file, file.spec()));
+    var replaced = Stream.concat(newest, hashes(file).stream()).distinct().limit(HASHES_MAX);
+    return Optional.of(new Rotation(RotationStage.AHEAD, replaced.toList()));
+  }
+
+  /// Returns the rotation that `file` has after a deployment has given it `spec`. A secret
+  /// remembers the replaced data, because that may have leaked and other checkouts still have it.
+  static Optional<Rotation> afterDeployment(StoredFile file, FileSpec spec) {
+    var replaced = hashes(file).stream().filter(it -> !it.equals(hash(file, spec))).toList();
+    boolean isAdopted = file.isSetByCommand() && spec.data().equals(file.spec().data());
+    var stage = isAdopted ? RotationStage.ADOPTED : RotationStage.SUPERSEDED;
+    return file instanceof Config || replaced.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Rotation(stage, replaced));
+  }
+
+  private static boolean isAhead(StoredFile file) {
+    return file.rotation().filter(it -> it.stage() == RotationStage.AHEAD).isPresent();
+  }
+
+  private static List<String> hashes(StoredFile file) {
+    return file.rotation().map(Rotation::replaced).orElse(List.of());
+  }
+
+  /// The object's random id is the salt.
+  private static String hash(StoredFile file, FileSpec spec) {
+    return Hashes.sha256Hex(file.id() + ":" + spec.data());
+  }
+}
