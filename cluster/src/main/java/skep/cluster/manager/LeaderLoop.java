@@ -467,7 +467,9 @@ public final class LeaderLoop implements Store.Listener {
             inputs.stream()
                 .anyMatch(input ->
                     input instanceof Asked it && Rollbacks.concerns(it.request(), service)),
- inputs.size() == 1 && inputs.getFirst() instanceof Asked only ? only.author() : Optional.empty());
+        inputs.size() == 1 && inputs.getFirst() instanceof Asked only
+            ? only.author()
+            : Optional.empty());
     var plan = DeploymentKeeper.run(before, draft, dirty, now, pass);
     SupersededCopies.keep(before, draft, now);
     ImageRules.followServices(before, draft, now);

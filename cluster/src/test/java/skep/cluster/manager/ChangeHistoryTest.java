@@ -301,7 +301,7 @@ class ChangeHistoryTest {
             "pw",
             secret.version().index(),
             StoredObjects.file("pw", "hushhush"),
-            true));
+            Optional.of(Duration.ZERO)));
 
     assertThat(entries()).noneMatch(entry -> ModelJson.write(entry).contains("hush"));
     assertThat(String.join("\n", lines()))

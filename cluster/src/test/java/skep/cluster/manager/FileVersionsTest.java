@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,11 @@ class FileVersionsTest {
     var stack = config().labels().getOrDefault(ClusterObject.STACK_LABEL, "");
     ask(
         new ControlRequest.UpdateFile(
-            Config.KIND, "site", config().version().index(), site(stack, text), isRolled));
+            Config.KIND,
+            "site",
+            config().version().index(),
+            site(stack, text),
+            Optional.of(Duration.ZERO).filter(_ -> isRolled)));
   }
 
   private static ServiceSpec service(String name, String stack) {
@@ -255,7 +260,7 @@ class FileVersionsTest {
                     "site",
                     config().version().index(),
                     StoredObjects.file("other", "eA=="),
-                    false)))
+                    Optional.empty())))
         .hasMessageContaining("renaming a config is not supported");
   }
 

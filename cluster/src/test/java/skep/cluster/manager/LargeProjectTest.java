@@ -120,7 +120,7 @@ class LargeProjectTest {
             observations.volumes(
                 node, volumesOn(before, node), Optional.empty(), Optional.empty()));
     var _ = Pass.dryRun(draft, Dirty.of(before, draft.state(), draft.batch()), NOW, this::nextId);
-    RevisionKeeper.record(before, draft, NOW, _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(before, draft, NOW, _ -> false, Optional.empty());
     return applied(before, draft);
   }
 

@@ -23,16 +23,17 @@ public record ServiceCreated(
   /// Response to `POST /services/{id}/update`.
   ///
   /// @param specVersion of the service with this update (skep's field)
-  /// @param deployment the id of the deployment that judges the update, if there is one (skep's field)
+  /// @param deployment the id of the deployment that judges the update, if there is one (skep's
+  ///   field)
   @Json
   public record ServiceUpdated(
       @Json.Property("Warnings") List<String> warnings,
       @Json.Property("SkepSpecVersion") Optional<Version> specVersion,
- @Json.Property("SkepDeployment") Optional<String> deployment) {
+      @Json.Property("SkepDeployment") Optional<String> deployment) {
 
     public ServiceUpdated {
       specVersion = Fields.option(specVersion);
- deployment = Fields.option(deployment);
+      deployment = Fields.option(deployment);
       warnings = Fields.list(warnings);
     }
   }

@@ -42,7 +42,8 @@ public final class ComposeLabels {
       List.of(
           SOURCE,
           HIDES_TEXTS,
-          RolloutLabels.OPEN_PARALLELISM, RolloutLabels.OPEN_FAILURE_ACTION,
+          RolloutLabels.OPEN_PARALLELISM,
+          RolloutLabels.OPEN_FAILURE_ACTION,
           LEAVES_CLUSTER,
           OMITS_BACKUPS,
           UNTRACKED);

@@ -36,8 +36,8 @@ public record RolloutLabels(
   /// that from a parallelism of 1.
   public static final String OPEN_PARALLELISM = "skep.compose.open-parallelism";
 
-  /// Present if `update_config` exists and names no `failure_action`. The spec cannot tell that from
-  /// `pause`.
+  /// Present if `update_config` exists and names no `failure_action`. The spec cannot tell that
+  /// from `pause`.
   public static final String OPEN_FAILURE_ACTION = "skep.compose.open-failure-action";
 
   public static final String OF_UPDATES = "update_config";

@@ -1,8 +1,8 @@
 package skep.model;
 
-import java.time.Duration;
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.model.ClusterObject.Access;
@@ -36,7 +36,7 @@ public record ServiceRevision(
     @Json.Property("Source") Optional<RevisionSource> source,
     @Json.Property("Untrusted") Optional<Boolean> untrusted,
     @Json.Property("Bad") Optional<Boolean> bad,
- @Json.Property("Blame") Optional<Blame> blame)
+    @Json.Property("Blame") Optional<Blame> blame)
     implements ClusterObject, ServiceRevisionBuilder.With {
   public static final ObjectKind<ServiceRevision> KIND =
       new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);

@@ -26,13 +26,13 @@ public record SuspectRelease(
     @Json.Property("JudgedAt") Optional<Instant> judgedAt,
     @Json.Property("Services") List<String> services,
     @Json.Property("Unproven") List<String> unproven,
- @Json.Property("Inheriting") List<String> inheriting,
+    @Json.Property("Inheriting") List<String> inheriting,
     @Json.Property("BrokenUrls") List<String> brokenUrls) {
   public SuspectRelease {
     judgedAt = Fields.option(judgedAt);
     services = Fields.list(services);
     unproven = Fields.list(unproven);
- inheriting = Fields.list(inheriting);
+    inheriting = Fields.list(inheriting);
     brokenUrls = Fields.list(brokenUrls);
   }
 

@@ -19,7 +19,7 @@ public record RevisionsApi(String noun, String name) {
   ///
   /// @param isPlain whether the leader refuses the revision unless it is still the last good one
   public ApiRead<StackChanges> preview(long revision, boolean isPlain) {
- return rollbackTo(revision).flag("plain", isPlain).one(StackChanges.class);
+    return rollbackTo(revision).flag("plain", isPlain).one(StackChanges.class);
   }
 
   /// @param urlTimeout how long the rollback's URLs may take to respond

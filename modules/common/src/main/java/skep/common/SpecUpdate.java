@@ -1,11 +1,11 @@
 package skep.common;
 
-import skep.text.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
 import skep.model.ModelJson;
+import skep.text.GoDuration;
 import skep.text.JsonText;
 import skep.text.Value;
 

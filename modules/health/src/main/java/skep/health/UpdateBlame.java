@@ -32,7 +32,8 @@ public final class UpdateBlame {
     }
     // After a kill for memory, the limit is the likelier cause.
     return health.trouble().filter(row -> OomText.isFatal(row.task())).isEmpty()
-        || hasBlamedCode || changesImage(service);
+        || hasBlamedCode
+        || changesImage(service);
   }
 
   /// Whether an update that changed the tasks was under way at `time`, or had just completed. The

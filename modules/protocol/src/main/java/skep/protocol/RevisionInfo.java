@@ -1,6 +1,5 @@
 package skep.protocol;
 
-import skep.model.HistoryEntry.Author;
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
@@ -9,13 +8,15 @@ import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Fields;
+import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
 import skep.protocol.model.ReleaseState;
 
 /// An element of `GET /skep/services/{id}/revisions` and `GET /skep/stacks/{name}/revisions`,
 /// oldest first. The last one is current.
 ///
-/// @param changes since the revision before, for people; without values of variables. For a release that was taken back, they are what it attempted
+/// @param changes since the revision before, for people; without values of variables. For a release
+///   that was taken back, they are what it attempted
 /// @param source of a rollback, that of the revision to which it returned
 /// @param deployment the latest of a stack's revision, if it was deployed and that is still kept
 /// @param rollbackTo that revision; 0 if it is no rollback, or equals no revision that is kept
@@ -134,7 +135,9 @@ public record RevisionInfo(
     if (!rollback.isEmpty() && !List.of("", source.shortCommit()).contains(tried)) {
       rollback = "%s failed; %s".formatted(tried, rollback);
     }
-    return rollback.isEmpty() || text.isEmpty() ? rollback + text : rollback + (isAttempt ? "; " : ": ") + text;
+    return rollback.isEmpty() || text.isEmpty()
+        ? rollback + text
+        : rollback + (isAttempt ? "; " : ": ") + text;
   }
 
   /// What the swarm has taken back by itself. Empty once a later deployment has judged the restored

@@ -1,6 +1,5 @@
 package skep.spec;
 
-import skep.model.PortConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
+import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
 import skep.model.RunState;

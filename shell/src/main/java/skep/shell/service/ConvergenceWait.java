@@ -1,7 +1,5 @@
 package skep.shell.service;
 
-import skep.model.Deployment.DeploymentVerdict;
-import skep.model.Deployment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +13,8 @@ import skep.core.members.ServiceCluster;
 import skep.health.ServiceHealth;
 import skep.health.ServiceHealth.ServiceState;
 import skep.health.problems.ForeignContainers;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.project.rollout.AwaitedService;
@@ -27,7 +27,8 @@ import skep.shell.command.CommandContext;
 import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;
 
-/// Waits until one service is what its spec asks for, in Docker's words. Unlike Docker's, this wait ends. If the leader judges the change, it ends with that verdict.
+/// Waits until one service is what its spec asks for, in Docker's words. Unlike Docker's, this wait
+/// ends. If the leader judges the change, it ends with that verdict.
 public final class ConvergenceWait {
   public static final Option DETACH =
       Option.flag(
@@ -48,8 +49,8 @@ public final class ConvergenceWait {
   private final CommandContext context;
   private final String name;
   private final String id;
- private final RolloutWatch watch;
- private final VisitorWait visitors;
+  private final RolloutWatch watch;
+  private final VisitorWait visitors;
   private final ProgressScreen screen;
   private final RolloutText text;
   private final Instant began;
@@ -60,10 +61,10 @@ public final class ConvergenceWait {
 
   private ConvergenceWait(
       CommandContext context, Arguments arguments, AwaitedService service, RolloutWatch watch) {
- this.context = context;
- this.name = service.name();
- this.id = service.id();
- this.visitors = new VisitorWait(context, true, arguments.duration("--timeout"));
+    this.context = context;
+    this.name = service.name();
+    this.id = service.id();
+    this.visitors = new VisitorWait(context, true, arguments.duration("--timeout"));
     this.watch = watch;
     this.began = context.pacer().now();
     this.screen =
@@ -89,16 +90,20 @@ public final class ConvergenceWait {
   static Exit run(
       CommandContext context, Arguments arguments, AwaitedService service, RolloutGoal goal) {
     try (var watch =
-        service.deployment()
+        service
+            .deployment()
             .map(id -> RolloutWatch.ofDeployment(context.api(), context.pacer(), id))
-            .orElseGet(() -> RolloutWatch.ofServices(context.api(), context.pacer(), List.of(service), goal))) {
+            .orElseGet(() ->
+                RolloutWatch.ofServices(context.api(), context.pacer(), List.of(service), goal))) {
       var wait = new ConvergenceWait(context, arguments, service, watch);
       var farewell =
           "Operation continuing in background.\nUse `skep service ps %s` to check progress."
               .formatted(service.id());
       try {
         var exit =
-            asLongAs(context, arguments).extendedWhile(wait.visitors::isAhead).until(context, farewell, wait::poll, () -> wait.late(arguments));
+            asLongAs(context, arguments)
+                .extendedWhile(wait.visitors::isAhead)
+                .until(context, farewell, wait::poll, () -> wait.late(arguments));
         if (exit == Exit.OK) {
           watch.rows().forEach(wait.text::warnOfResult);
           var volumes = new VolumeClient(context);
@@ -114,7 +119,10 @@ public final class ConvergenceWait {
   /// The row of this wait's service. A deployment lacks it if the service has not changed.
   private Optional<RolloutRow> own() {
     var rows = watch.rows();
-    return rows.stream().filter(row -> row.rollout().id().equals(id)).findFirst().or(() -> rows.stream().findFirst());
+    return rows.stream()
+        .filter(row -> row.rollout().id().equals(id))
+        .findFirst()
+        .or(() -> rows.stream().findFirst());
   }
 
   private Exit late(Arguments arguments) {
@@ -164,8 +172,10 @@ public final class ConvergenceWait {
     if (release.verdict() != DeploymentVerdict.SUCCEEDED) {
       throw new UserError(
           Exit.FAILED,
-          "release %d of %s: %s: %s".formatted(release.revision(), release.stack(), release.outcome(), release.reason()),
-          RollbackAdvice.addTo(context, service, "see `skep releases -p %s`".formatted(release.stack())));
+          "release %d of %s: %s: %s"
+              .formatted(release.revision(), release.stack(), release.outcome(), release.reason()),
+          RollbackAdvice.addTo(
+              context, service, "see `skep releases -p %s`".formatted(release.stack())));
     }
   }
 
@@ -191,9 +201,9 @@ public final class ConvergenceWait {
     }
     text.warnOfOrder(health);
     if (rollout.phase().isFailure() && isOpen) {
- return false;
- } else if (rollout.phase().isFailure()) {
- text.explainFailure(row);
+      return false;
+    } else if (rollout.phase().isFailure()) {
+      text.explainFailure(row);
       var message = table.isPresent() ? RolloutSteps.failure(row) : rollout.reason();
       var hint = RolloutSteps.hint(context.console(), row);
       throw new UserError(
@@ -215,9 +225,10 @@ public final class ConvergenceWait {
   private void requireNotTakenOver(ServiceHealth health) {
     var blocked = ForeignContainers.blockedTask(health);
     var task = Optional.of(blocked.map(row -> row.task().id()).orElse(""));
- firstBlockedId = firstBlockedId.or(() -> task);
+    firstBlockedId = firstBlockedId.or(() -> task);
     if (blocked.isPresent()
-        && (!task.equals(firstBlockedId) || context.pacer().now().isAfter(began.plus(NODE_RETRY)))) {
+        && (!task.equals(firstBlockedId)
+            || context.pacer().now().isAfter(began.plus(NODE_RETRY)))) {
       throw new UserError(
           Exit.FAILED,
           name + " does not start: " + ForeignContainers.cause(blocked.get()),

@@ -42,14 +42,16 @@ record ReleaseTable(List<RevisionInfo> releases, Instant now, int width) {
   private String outcome(RevisionInfo release) {
     var verdict = release.deployment().map(it -> it.verdict());
     if (!release.sequel().isEmpty() && !release.hasSucceeded()) {
- return release.sequel();
- } else if (!release.serving().isEmpty()) {
+      return release.sequel();
+    } else if (!release.serving().isEmpty()) {
       return "still runs";
-    } else if (release.equals(releases.getLast()) && release.hasSucceeded() && release.takenBack().isEmpty()) {
- return "current";
- } else if (release.isMinor() || !release.sequel().isEmpty()) {
- return release.isMinor() ? release.outcome() : release.sequel();
- }
+    } else if (release.equals(releases.getLast())
+        && release.hasSucceeded()
+        && release.takenBack().isEmpty()) {
+      return "current";
+    } else if (release.isMinor() || !release.sequel().isEmpty()) {
+      return release.isMinor() ? release.outcome() : release.sequel();
+    }
     return verdict
         .map(it -> it == DeploymentVerdict.RUNNING ? "deploying" : it.wire().replace('-', ' '))
         .orElse("");

@@ -1,7 +1,5 @@
 package skep.shell.service;
 
-import skep.common.VersionConflicts;
-import skep.common.ServicesApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,7 +10,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.RevisionsApi;
+import skep.common.ServicesApi;
 import skep.common.UserError;
+import skep.common.VersionConflicts;
 import skep.core.deployments.VisitorTerms;
 import skep.health.DifferenceText;
 import skep.health.problems.ReleaseText;
@@ -59,7 +59,8 @@ public record RevisionCommands(String noun) {
   }
 
   private Exit runList(CommandContext context, Arguments arguments) {
-    var revisions = list(context, arguments.positional(0)).stream().map(RevisionInfo::asListed).toList();
+    var revisions =
+        list(context, arguments.positional(0)).stream().map(RevisionInfo::asListed).toList();
     if (noun.equals("stack") && OutputFlags.isScreen(context.console(), arguments)) {
       int width = OutputFlags.screenWidth(context.console());
       OutputFlags.list(
@@ -182,10 +183,10 @@ public record RevisionCommands(String noun) {
             : "Returning %s to %s %d:".formatted(name, word, number);
     var api = new RevisionsApi(noun, name);
     boolean isPlain = !arguments.has(TO.name());
- var preview = context.get(api.preview(number, isPlain));
- if (isPlain) {
- explainChoice(context, number, revisions);
- }
+    var preview = context.get(api.preview(number, isPlain));
+    if (isPlain) {
+      explainChoice(context, number, revisions);
+    }
     Consumer<String> warn = text -> context.warn("warning: " + text);
     preview.warnings().forEach(warn);
     if (preview.changes().isEmpty()) {
@@ -222,17 +223,30 @@ public record RevisionCommands(String noun) {
     var later = all.stream().filter(it -> it.number() > target).toList();
     for (var release : later.reversed().stream().skip(1).toList()) {
       if (release.release().filter(ReleaseState::isBad).isPresent()) {
-        context.warn("note: passing over release %d, which skep has blamed for failures".formatted(release.number()));
+        context.warn(
+            "note: passing over release %d, which skep has blamed for failures"
+                .formatted(release.number()));
       } else if (release.blamedWith() != 0) {
-        context.warn("note: passing over release %d, which has an image or a value of the blamed release %d".formatted(release.number(), release.blamedWith()));
+        context.warn(
+            "note: passing over release %d, which has an image or a value of the blamed release %d"
+                .formatted(release.number(), release.blamedWith()));
       }
     }
-    var withImages = all.reversed().stream().filter(it -> it.changesImages() && it.takenBack().isEmpty()).findFirst();
+    var withImages =
+        all.reversed().stream()
+            .filter(it -> it.changesImages() && it.takenBack().isEmpty())
+            .findFirst();
     all.reversed().stream()
-        .filter(it -> withImages.filter(last -> it.number() < last.number() && last.number() <= target).isPresent())
+        .filter(it ->
+            withImages
+                .filter(last -> it.number() < last.number() && last.number() <= target)
+                .isPresent())
         .filter(it -> it.hasSucceeded() && it.takenBack().isEmpty())
         .findFirst()
-        .ifPresent(other -> context.warn("note: release %d has the images that run now; `--to %d` returns to the last good release with others".formatted(target, other.number())));
+        .ifPresent(other ->
+            context.warn(
+                "note: release %d has the images that run now; `--to %d` returns to the last good release with others"
+                    .formatted(target, other.number())));
   }
 
   /// @param release the release that the rollback will restore, or empty after the rollback of a
@@ -322,7 +336,8 @@ public record RevisionCommands(String noun) {
         service.rules().triesNewVersions()
             ? Optional.of(context.get(ServicesApi.get(service.id())).spec())
             : service.previousSpec();
-    returned.stream().map(previous -> SpecDifference.of(service.spec(), previous, id -> id))
+    returned.stream()
+        .map(previous -> SpecDifference.of(service.spec(), previous, id -> id))
         .flatMap(lines -> DifferenceText.of(lines).stream())
         .forEach(change -> context.warn("rolling back " + context.console().difference(change)));
   }

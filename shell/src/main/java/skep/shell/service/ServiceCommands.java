@@ -276,12 +276,12 @@ public final class ServiceCommands {
     var name = arguments.positional(0);
     if (arguments.has(RevisionCommands.TO.name())) {
       var result = new RevisionCommands("service").rollBack(context, arguments);
- if (result.changes().isEmpty()) {
+      if (result.changes().isEmpty()) {
         return Exit.OK;
       }
       warnOfVariables(context, ServiceWrite.read(context, name).service());
       var awaited = AwaitedService.changed(result.changes().getFirst().id(), name);
- return await(context, arguments, awaited.withDeployment(result.deployment()));
+      return await(context, arguments, awaited.withDeployment(result.deployment()));
     }
     var write = ServiceWrite.read(context, name).within(arguments);
     var awaited = write.rollBack();

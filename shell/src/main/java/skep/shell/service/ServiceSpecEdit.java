@@ -1,6 +1,5 @@
 package skep.shell.service;
 
-import skep.model.ServiceRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.model.JobSchedule;
 import skep.model.RolloutLabels;
+import skep.model.ServiceRules;
 import skep.model.Volume;
 import skep.project.image.RegistryAuth;
 import skep.project.stack.SpecJson;
@@ -174,7 +174,9 @@ public final class ServiceSpecEdit {
     spec = withChosenParallelism(spec, "--rollback-parallelism", RolloutLabels.OF_ROLLBACKS);
     if (arguments.has("--update-failure-action")) {
       spec = SpecJson.withoutLabels(spec, RolloutLabels.OPEN_FAILURE_ACTION::equals);
-    } else if (spec.get("UpdateConfig").isPresent() && !before.get("UpdateConfig").isPresent() && ServiceRules.areStated(spec.get("Labels").fields())) {
+    } else if (spec.get("UpdateConfig").isPresent()
+        && !before.get("UpdateConfig").isPresent()
+        && ServiceRules.areStated(spec.get("Labels").fields())) {
       spec = SpecJson.withLabel(spec, RolloutLabels.OPEN_FAILURE_ACTION, "true");
     }
     if (arguments.has("--entrypoint")) {

@@ -1,12 +1,12 @@
 package skep.shell.service;
 
-import skep.shell.command.Arguments;
 import skep.client.ServiceCreated.ServiceUpdated;
 import skep.common.ServicesApi;
 import skep.common.SpecUpdate;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.project.rollout.AwaitedService;
+import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.text.Value;
 
@@ -51,6 +51,7 @@ record ServiceWrite(CommandContext context, Service service, SpecUpdate stored) 
     var updated = ModelJson.read(ServiceUpdated.class, response.isBlank() ? "{}" : response);
     updated.warnings().forEach(context::warn);
     var written = updated.specVersion().filter(version -> !version.equals(service.specVersion()));
-    return new AwaitedService(service.id(), service.name(), written.isPresent(), written, updated.deployment());
+    return new AwaitedService(
+        service.id(), service.name(), written.isPresent(), written, updated.deployment());
   }
 }

@@ -36,14 +36,19 @@ final class TakenBack {
       CommandContext context, String stack, List<RevisionInfo> revisions) {
     var judged = RevisionInfo.lastJudged(revisions);
     // The rollback may have joined a small change that came during the release.
-    var last = revisions.reversed().stream().filter(it -> it.number() >= judged.number() && it.rollbackTo() != 0).findFirst().orElse(judged);
+    var last =
+        revisions.reversed().stream()
+            .filter(it -> it.number() >= judged.number() && it.rollbackTo() != 0)
+            .findFirst()
+            .orElse(judged);
     var good =
         revisions.stream()
             .filter(revision -> revision.number() == last.rollbackTo() && revision.hasSucceeded())
             .findFirst();
     var deployment = judged.deployment();
- boolean isAutomatic =
-        deployment.filter(it -> it.cause() != DeploymentCause.ROLLBACK)
+    boolean isAutomatic =
+        deployment
+            .filter(it -> it.cause() != DeploymentCause.ROLLBACK)
             .filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
             .isPresent();
     if (good.isEmpty() || !isAutomatic) {

@@ -18,8 +18,8 @@ import skep.shell.command.CommandContext;
 import skep.shell.terminal.LiveTable.RowState;
 import skep.shell.terminal.LiveTable.TableRow;
 
-/// The part of a wait that concerns the visitors: the leader's comparisons and its check of
-/// the URLs. Used for one wait.
+/// The part of a wait that concerns the visitors: the leader's comparisons and its check of the
+/// URLs. Used for one wait.
 public final class VisitorWait {
   /// Time for the leader's last requests, and for old tasks that stay in doubt.
   private static final Duration MARGIN = Duration.ofMinutes(1);

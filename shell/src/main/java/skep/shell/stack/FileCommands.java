@@ -188,7 +188,8 @@ public record FileCommands(String noun) {
     if (arguments.positionals().size() == 2) {
       spec = spec.with("Data", data(context, arguments.positional(1)));
     }
-    var response = update.rolling(isRolled).within(arguments.duration("--timeout")).send(context, spec);
+    var response =
+        update.rolling(isRolled).within(arguments.duration("--timeout")).send(context, spec);
     context.line(name);
     StoredFile file = context.get(api().get(name));
     if (file instanceof StoredFile.Secret && arguments.positionals().size() == 2) {
@@ -205,13 +206,15 @@ public record FileCommands(String noun) {
       }
     }
     var deployments = JsonText.read(response.isBlank() ? "{}" : response).fields();
- var users = new TreeMap<String, AwaitedService>();
+    var users = new TreeMap<String, AwaitedService>();
     var behind = new TreeSet<String>();
     for (var service : context.get(ServicesApi.list())) {
       for (var use : service.spec().taskTemplate().containerSpec().files()) {
         if (use.id().equals(file.id())) {
           var deployment = Optional.ofNullable(deployments.get(service.stack())).map(Value::text);
- users.put(service.name(), AwaitedService.changed(service.id(), service.name()).withDeployment(deployment));
+          users.put(
+              service.name(),
+              AwaitedService.changed(service.id(), service.name()).withDeployment(deployment));
           if (!use.dataId().equals(file.versionId())) {
             behind.add(service.name());
           }
@@ -225,7 +228,7 @@ public record FileCommands(String noun) {
     }
     if (isRolled && !arguments.isOn("--detach")) {
       for (var service : users.values()) {
- var waited = ConvergenceWait.run(context, arguments, service);
+        var waited = ConvergenceWait.run(context, arguments, service);
         if (waited != Exit.OK) {
           return waited;
         }

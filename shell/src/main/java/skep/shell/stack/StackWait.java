@@ -1,6 +1,5 @@
 package skep.shell.stack;
 
-import skep.shell.service.VisitorWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +39,7 @@ import skep.shell.service.RollbackAdvice;
 import skep.shell.service.RolloutSteps;
 import skep.shell.service.RolloutText;
 import skep.shell.service.TaskStart;
+import skep.shell.service.VisitorWait;
 import skep.shell.terminal.LiveTable;
 import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;

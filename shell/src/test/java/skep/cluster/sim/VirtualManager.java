@@ -1,6 +1,5 @@
 package skep.cluster.sim;
 
-import skep.cluster.api.services.BlameRecorder;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +16,7 @@ import skep.cluster.api.backups.BackupScheduler;
 import skep.cluster.api.images.LoginScheduler;
 import skep.cluster.api.problems.LeaderReports;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.services.BlameRecorder;
 import skep.cluster.ca.RandomIds;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.Store;
@@ -92,7 +92,7 @@ final class VirtualManager extends SimManager implements Store.Listener {
         .start();
     dispatcher.contacts().start(api::reportOf);
     BlameRecorder.start(loop, this, leader::isReady);
- new BackupScheduler(loop, this, leader::isReady, ids).start();
+    new BackupScheduler(loop, this, leader::isReady, ids).start();
     new LoginScheduler(loop, this, leader::isReady, ids).start();
   }
 

@@ -1,14 +1,10 @@
 package skep.cluster.api.secrets;
 
-import skep.model.Service;
-import java.util.TreeMap;
-import skep.core.deployments.Deployments;
-import skep.cluster.api.services.BlameRecorder;
-import skep.cluster.api.services.StackEndpoints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import skep.client.ServiceCreated.FileCreated;
@@ -16,11 +12,15 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterWrites;
 import skep.cluster.api.Route;
+import skep.cluster.api.services.BlameRecorder;
+import skep.cluster.api.services.StackEndpoints;
+import skep.core.deployments.Deployments;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.FileUser;
 import skep.core.requests.Lookup;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.Service;
 import skep.model.StoredFile;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
@@ -85,14 +85,16 @@ public final class SecretEndpoints {
             .distinct()
             .toList();
     return BlameRecorder.record(writes.manager(), it -> stacks.contains(it.stack()))
-        .thenCompose(_ -> writes.submit(call, request, _ -> rolled(writes.manager().state(), call, stacks)));
+        .thenCompose(
+            _ -> writes.submit(call, request, _ -> rolled(writes.manager().state(), call, stacks)));
   }
 
   /// Responds with the ids of the deployments that the roll has begun, by their stacks.
   private static ApiResponse rolled(ClusterState state, Call call, List<String> stacks) {
     var ids = new TreeMap<String, Value>();
     for (var stack : stacks) {
-      Deployments.begunBy(state, stack, call.requestId()).ifPresent(it -> ids.put(stack, Value.of(it.id())));
+      Deployments.begunBy(state, stack, call.requestId())
+          .ifPresent(it -> ids.put(stack, Value.of(it.id())));
     }
     return ApiResponse.rawJson(200, JsonText.write(new Value.Fields(ids)));
   }

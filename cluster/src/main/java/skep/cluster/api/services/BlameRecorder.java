@@ -31,18 +31,23 @@ public final class BlameRecorder {
 
   /// Starts the regular checks; call on the loop.
   public static void start(EventLoop loop, ManagerAccess manager, BooleanSupplier leads) {
-    loop.schedule(PERIOD, () -> {
-      var state = manager.state();
-      var stacks =
-          state.services().values().stream()
-              .filter(it -> leads.getAsBoolean() && !it.stack().isEmpty())
-              .filter(it -> Revisions.lastStored(state, it).filter(last -> last.createdAt().plus(WATCHED_FOR).isAfter(loop.now())).isPresent())
-              .map(Service::stack)
-              .collect(Collectors.toSet());
-      var _ =
-          record(manager, it -> stacks.contains(it.stack()))
-              .thenRun(() -> loop.execute(() -> start(loop, manager, leads)));
-    });
+    loop.schedule(
+        PERIOD,
+        () -> {
+          var state = manager.state();
+          var stacks =
+              state.services().values().stream()
+                  .filter(it -> leads.getAsBoolean() && !it.stack().isEmpty())
+                  .filter(it ->
+                      Revisions.lastStored(state, it)
+                          .filter(last -> last.createdAt().plus(WATCHED_FOR).isAfter(loop.now()))
+                          .isPresent())
+                  .map(Service::stack)
+                  .collect(Collectors.toSet());
+          var _ =
+              record(manager, it -> stacks.contains(it.stack()))
+                  .thenRun(() -> loop.execute(() -> start(loop, manager, leads)));
+        });
   }
 
   /// Checks the service's stack, or else the service alone.
@@ -88,6 +93,10 @@ public final class BlameRecorder {
   }
 
   private static boolean isCurrent(ManagerAccess manager, Service service) {
-    return manager.state().service(service.id()).filter(it -> it.spec().equals(service.spec())).isPresent();
+    return manager
+        .state()
+        .service(service.id())
+        .filter(it -> it.spec().equals(service.spec()))
+        .isPresent();
   }
 }

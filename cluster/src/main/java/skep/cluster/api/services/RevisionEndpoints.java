@@ -1,26 +1,24 @@
 package skep.cluster.api.services;
 
-import skep.core.requests.Lookup;
-import skep.cluster.api.ManagerAccess;
-import java.util.concurrent.CompletableFuture;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
 import skep.cluster.api.ClusterWrites;
+import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
 import skep.core.access.Owners;
-import skep.core.deployments.Deployments;
 import skep.core.history.ChangeRecorder;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.Lookup;
 import skep.core.requests.Rollbacks;
 import skep.core.requests.StackOrigins;
 import skep.core.revisions.Releases;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.Deployment;
 import skep.model.User.UserRole;
 import skep.protocol.RevisionInfo;
 import skep.protocol.model.ReleaseState;
@@ -57,13 +55,16 @@ public final class RevisionEndpoints {
             path + "/rollback",
             WorkerAccess.FULL,
             new Answerer.Leader((manager, call) ->
-                ClusterWrites.limited(recordBlame(manager, call, isStack).thenCompose(_ -> manager.preview(call, request(call, isStack))))
+                ClusterWrites.limited(
+                        recordBlame(manager, call, isStack)
+                            .thenCompose(_ -> manager.preview(call, request(call, isStack))))
                     .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
         Route.write(
             "POST",
             path + "/rollback",
             (writes, call) ->
-                recordBlame(writes.manager(), call, isStack).thenCompose(_ ->
+                recordBlame(writes.manager(), call, isStack)
+                    .thenCompose(_ ->
                         writes.submit(
                             call,
                             request(call, isStack),
@@ -73,7 +74,7 @@ public final class RevisionEndpoints {
   private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
     var history = Rollbacks.history(reads.state(), call.id(), isStack);
     var stack = Owners.stackOf(history.members().getFirst().getLast().spec());
-    
+
     boolean showsTexts = call.caller().has(UserRole.DEPLOY, stack);
     var numbers = history.numbers();
     var states = isStack ? new Releases(history).states() : List.<ReleaseState>of();
@@ -96,7 +97,8 @@ public final class RevisionEndpoints {
             .toList());
   }
 
-  private static CompletableFuture<Void> recordBlame(ManagerAccess manager, Call call, boolean isStack) {
+  private static CompletableFuture<Void> recordBlame(
+      ManagerAccess manager, Call call, boolean isStack) {
     return isStack
         ? BlameRecorder.record(manager, call.id())
         : BlameRecorder.record(manager, Lookup.service(manager.state(), call.id()));
@@ -107,7 +109,8 @@ public final class RevisionEndpoints {
         call.id(),
         isStack,
         number(call, "to"),
-        StackEndpoints.urlTimeout(call), isStack && call.flag("plain"),
+        StackEndpoints.urlTimeout(call),
+        isStack && call.flag("plain"),
         StackEndpoints.ignoresClusters(call));
   }
 

@@ -1,9 +1,5 @@
 package skep.cluster.api.services;
 
-import skep.model.Deployment;
-import skep.core.deployments.Deployments;
-import skep.core.revisions.ReturnedSpecs;
-import skep.core.requests.Rollbacks;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,12 +17,15 @@ import skep.cluster.api.ClusterReads;
 import skep.cluster.api.ClusterWrites;
 import skep.cluster.api.Route;
 import skep.cluster.api.volumes.DataWarnings;
+import skep.core.deployments.Deployments;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
+import skep.core.requests.Rollbacks;
 import skep.core.requests.RouteRules;
 import skep.core.revisions.BadReleases;
+import skep.core.revisions.ReturnedSpecs;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
@@ -35,6 +34,7 @@ import skep.health.TaskHealth;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.PullOptions;
 import skep.model.DatabasePorts;
+import skep.model.Deployment;
 import skep.model.Service;
 import skep.model.Service.JobStatus;
 import skep.model.Service.ServiceStatus;
@@ -113,18 +113,24 @@ public final class ServiceEndpoints {
       warnings.addAll(KeptBackups.of(service.spec()).warnings(List.of(spec)));
     }
     var request =
-        new ControlRequest.UpdateService(call.id(), version, spec, isRollback, StackEndpoints.urlTimeout(call));
+        new ControlRequest.UpdateService(
+            call.id(), version, spec, isRollback, StackEndpoints.urlTimeout(call));
     return withDataWarnings(writes, call, service.withSpec(spec), warnings)
         .thenCompose(all ->
-            writes.submit(call, request, all, id -> updated(writes.manager().state(), call, id, all)));
+            writes.submit(
+                call, request, all, id -> updated(writes.manager().state(), call, id, all)));
   }
 
   /// Tells skep's clients what to wait for.
-  private static ApiResponse updated(ClusterState state, Call call, String id, List<String> warnings) {
+  private static ApiResponse updated(
+      ClusterState state, Call call, String id, List<String> warnings) {
     var written = state.service(id).filter(_ -> !call.isForDocker());
-    var deployment = written.flatMap(it -> Deployments.begunBy(state, it.stack(), call.requestId()));
+    var deployment =
+        written.flatMap(it -> Deployments.begunBy(state, it.stack(), call.requestId()));
     return ApiResponse.json(
-        200, new ServiceUpdated(warnings, written.map(Service::specVersion), deployment.map(Deployment::id)));
+        200,
+        new ServiceUpdated(
+            warnings, written.map(Service::specVersion), deployment.map(Deployment::id)));
   }
 
   private static boolean isRollback(Call call) {
@@ -146,8 +152,6 @@ public final class ServiceEndpoints {
         .map(container -> spec.withTaskTemplate(template.withContainerSpec(container)))
         .orElse(spec);
   }
-
-  
 
   private static ApiResponse list(ClusterReads reads, Call call) {
     return call.list(reads.matching(Service.KIND, call).map(each -> shown(reads, call, each)));

@@ -199,11 +199,13 @@ public final class StackEndpoints {
 
   /// Deploys the networks, secrets, configs and services in the request body as one stack, and
   /// responds with the list of changes.
-  
+
   private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
     var document = call.body(StackDocument.class);
     return call.flag("dryRun")
-        ? deployStack(writes, call, document) : BlameRecorder.record(writes.manager(), call.id()).thenCompose(_ -> deployStack(writes, call, document));
+        ? deployStack(writes, call, document)
+        : BlameRecorder.record(writes.manager(), call.id())
+            .thenCompose(_ -> deployStack(writes, call, document));
   }
 
   private static CompletableFuture<ApiResponse> deployStack(

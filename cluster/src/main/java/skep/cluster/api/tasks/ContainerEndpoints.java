@@ -54,7 +54,11 @@ public final class ContainerEndpoints {
             ? List.of()
             : VolumeWarnings.of(new VolumeFacts(state), Lookup.service(state, call.id()).spec());
     return writes.submit(
-        call, request, _ -> ApiResponse.json(200, new ServiceUpdated(warnings, Optional.empty(), Optional.empty())));
+        call,
+        request,
+        _ ->
+            ApiResponse.json(
+                200, new ServiceUpdated(warnings, Optional.empty(), Optional.empty())));
   }
 
   /// `POST /skep/tasks/{id}/kill?signal=`, `/pause` and `/unpause`

@@ -1,6 +1,5 @@
 package skep.cluster.node.manager;
 
-import skep.cluster.api.services.BlameRecorder;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -42,6 +41,7 @@ import skep.cluster.api.images.LoginScheduler;
 import skep.cluster.api.ingress.RecordedRequests;
 import skep.cluster.api.problems.LeaderReports;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.services.BlameRecorder;
 import skep.cluster.api.stats.ManagerStats;
 import skep.cluster.ca.JoinToken;
 import skep.cluster.ca.RandomIds;
@@ -283,7 +283,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               dispatcher::sideCounts)
           .start();
       BlameRecorder.start(managerLoop, this, leader::isReady);
- new QuorumNotifier(managerLoop, store, webhook).start();
+      new QuorumNotifier(managerLoop, store, webhook).start();
       reports =
           new GroupReports(
               this,

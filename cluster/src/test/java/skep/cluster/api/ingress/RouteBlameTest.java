@@ -26,6 +26,7 @@ import skep.core.store.StoredObjects;
 import skep.health.Problem;
 import skep.health.ProblemKind;
 import skep.health.ServiceHealth;
+import skep.health.TaskHealth;
 import skep.health.problems.Diagnosis;
 import skep.health.problems.ProblemList;
 import skep.health.problems.SwarmData;
@@ -124,8 +125,8 @@ final class RouteBlameTest {
     world.run().pass(Duration.ofSeconds(5));
   }
 
-  private void rollBack(long blamedAt) {
-    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, blamedAt, false));
+  private void rollBack() {
+    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, false, false));
     settle();
   }
 
@@ -167,7 +168,7 @@ final class RouteBlameTest {
       case "few visitors before" -> recorded = List.of(10, 0);
       case "it begins late" -> world.pass(Duration.ofMinutes(16));
       case "it began before" -> failingFor = Duration.ofMinutes(2);
-      case "a rollback" -> rollBack(0);
+      case "a rollback" -> rollBack();
       case "a closed session" -> sessions = List.of();
       case "a silent host" -> world.nodeState("n1", NodeState.UNKNOWN);
       case "a missing manager" -> {
@@ -236,13 +237,22 @@ final class RouteBlameTest {
   }
 
   @Test
-  void a_rollback_stores_the_bad_release() {
+  void a_failing_route_marks_the_release() {
+    var state = world.state();
+    var services = List.copyOf(state.services().values());
+    var rows =
+        services.stream()
+            .map(it ->
+                ServiceHealth.of(
+                    it,
+                    TaskHealth.of(state.tasksOfService(it.id()).values(), state::node),
+                    state::node,
+                    world.now()))
+            .toList();
 
-    rollBack(world.state().revision());
-
-    assertThat(world.state().all(ServiceRevision.KIND).values())
-        .filteredOn(ServiceRevision::isBad)
-        .hasSize(1);
+    assertThat(BadReleases.marks(state, services, problems(rows), world.now()))
+        .singleElement()
+        .matches(ServiceRevision::isBlamed);
   }
 
   @ParameterizedTest

@@ -1,7 +1,5 @@
 package skep.core.deployments;
 
-import skep.core.revisions.RevisionHistory;
-import skep.core.revisions.RevisionLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,7 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.core.orchestrator.ReleaseCrashes;
-import skep.core.revisions.RevisionKeeper;
+import skep.core.revisions.RevisionHistory;
+import skep.core.revisions.RevisionLimits;
 import skep.core.revisions.RevisionTrust;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
@@ -205,7 +204,11 @@ public final class Deployments {
   ///
   /// @param coversAll whether it concerns the whole stack, although it names only some services
   public record DeploymentRequest(
-      String stack, DeploymentCause cause, RevisionSource source, VisitorTerms visitors, boolean coversAll) {}
+      String stack,
+      DeploymentCause cause,
+      RevisionSource source,
+      VisitorTerms visitors,
+      boolean coversAll) {}
 
   /// Whether a repeated command can join `deployment`, because that waits for the same.
   private static boolean awaits(Deployment deployment, List<String> awaited) {
@@ -223,9 +226,13 @@ public final class Deployments {
     var own = of(before, stack);
     int kept = stacks.contains(stack) ? Math.min(own.size(), COUNT_MAX - 1) : 0;
     var older = own.subList(0, own.size() - kept);
-    var releases = kept == 0 || older.isEmpty() ? List.<Long>of() : RevisionHistory.ofStack(before, stack).numbers();
+    var releases =
+        kept == 0 || older.isEmpty()
+            ? List.<Long>of()
+            : RevisionHistory.ofStack(before, stack).numbers();
     older.stream()
-        .filter(old -> !(releases.contains(old.revision()) && (old.isOriginal() || old.isRunning())))
+        .filter(
+            old -> !(releases.contains(old.revision()) && (old.isOriginal() || old.isRunning())))
         .forEach(old -> draft.remove(Deployment.KIND, old.id()));
     for (var old : draft.state().all(Deployment.KIND).values()) {
       if (!stacks.contains(old.stack()) && old.updatedAt().plus(AFTER_REMOVAL).isBefore(now)) {

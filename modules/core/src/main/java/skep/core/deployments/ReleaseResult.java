@@ -1,18 +1,17 @@
 package skep.core.deployments;
 
-import skep.model.Deployment.ServiceRollout;
-import skep.core.orchestrator.ReleaseCrashes;
 import java.time.Duration;
-import java.util.function.Predicate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import skep.core.canary.Canaries;
 import skep.core.canary.CanaryJudge;
 import skep.core.canary.SideCounts;
 import skep.core.canary.Trials;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.store.ClusterState;
 import skep.core.urls.ReleaseDecision;
 import skep.core.urls.ReleaseDecision.Succeeded;
@@ -24,6 +23,7 @@ import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.model.ClusterObject;
 import skep.model.Comparison;
 import skep.model.ComposeOrder;
+import skep.model.Deployment.ServiceRollout;
 import skep.model.StatusTexts;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlBaseline;
@@ -68,7 +68,8 @@ record ReleaseResult(
     var check = release.check().map(known -> checked(known, baselines));
     release
         .deployment()
-        .map(it -> it.withUrlCheck(check).withServices(it.services().stream().map(this::judged).toList()))
+        .map(it ->
+            it.withUrlCheck(check).withServices(it.services().stream().map(this::judged).toList()))
         .filter(next -> !release.deployment().equals(Optional.of(next)))
         .ifPresent(changes::add);
     return changes;
@@ -80,7 +81,8 @@ record ReleaseResult(
       return rollout;
     }
     var comparison = Comparison.begun(true, false, Duration.ZERO, false);
-    return rollout.withComparison(Optional.of(comparison.failed(worse.reason() + "; " + worse.hint())));
+    return rollout.withComparison(
+        Optional.of(comparison.failed(worse.reason() + "; " + worse.hint())));
   }
 
   private boolean returnsLate(String name) {
@@ -169,7 +171,8 @@ record ReleaseResult(
     return baselines.isEmpty() ? check : check.withBaselines(kept);
   }
 
-  /// Whether all likely causes return to their previous version: the service that has shown the fault, or if that is unchanged, those that it depends on.
+  /// Whether all likely causes return to their previous version: the service that has shown the
+  /// fault, or if that is unchanged, those that it depends on.
   private boolean isTakenBack(Worse worse) {
     var services = evidence.services();
     var needed =

@@ -1,6 +1,5 @@
 package skep.core.deployments;
 
-import skep.core.orchestrator.ReleaseCrashes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.regex.Pattern;
 import skep.core.canary.Trials;
 import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.EarlierRuns;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.orchestrator.SharedVolumes;
 import skep.health.CauseText;
 import skep.health.ServiceHealth;
@@ -42,7 +42,8 @@ import skep.spec.StartTimeout;
 /// verifying, succeeded or failed.
 ///
 /// On the leader, [DeploymentKeeper] creates a judge for each changed service of a running
-/// deployment and calls [#judge]. Clients use the same class when they wait for a change that begins no deployment.
+/// deployment and calls [#judge]. Clients use the same class when they wait for a change that
+/// begins no deployment.
 ///
 /// Rules:
 ///

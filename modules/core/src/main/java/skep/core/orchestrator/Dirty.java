@@ -1,6 +1,5 @@
 package skep.core.orchestrator;
 
-import skep.model.Comparison;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
@@ -15,6 +14,7 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.ServiceTie;
 import skep.model.Canary;
 import skep.model.Cluster;
+import skep.model.Comparison;
 import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Network;
@@ -148,12 +148,18 @@ public record Dirty(
   private static boolean isNewOrChecked(ClusterState before, Deployment deployment) {
     return before
         .object(Deployment.KIND, deployment.id())
-        .map(old -> deployment.isRunning() && (!old.urlCheck().equals(deployment.urlCheck()) || failures(old) != failures(deployment)))
+        .map(old ->
+            deployment.isRunning()
+                && (!old.urlCheck().equals(deployment.urlCheck())
+                    || failures(old) != failures(deployment)))
         .orElse(true);
   }
 
   private static long failures(Deployment deployment) {
-    return deployment.services().stream().flatMap(it -> it.comparison().stream()).filter(Comparison::hasFailed).count();
+    return deployment.services().stream()
+        .flatMap(it -> it.comparison().stream())
+        .filter(Comparison::hasFailed)
+        .count();
   }
 
   /// Adds the services with a task that was kept on a Down or stalled node: another node may take

@@ -1,9 +1,5 @@
 package skep.core.orchestrator;
 
-import skep.model.Comparison;
-import skep.core.revisions.Revisions;
-import skep.core.canary.Trials;
-import skep.model.RolloutLabels;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -15,12 +11,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
+import skep.core.canary.Trials;
 import skep.core.members.ServiceCluster;
 import skep.core.revisions.RevisionTrust;
+import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
+import skep.model.Comparison;
 import skep.model.Deployment;
 import skep.model.Deployment.PriorState;
 import skep.model.Deployment.ServiceRollout;
+import skep.model.RolloutLabels;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -155,21 +155,29 @@ public record ReleaseCrashes(
     return rollout.isUpdate() && rollout.prior().equals(Optional.of(PriorState.RUNNING));
   }
 
-  /// Whether a failure of the service's version asks for a rollback. Unless its spec names an action,
-  /// it does in a release of skep's own commands, if a version ran before and neither has data.
+  /// Whether a failure of the service's version asks for a rollback. Unless its spec names an
+  /// action, it does in a release of skep's own commands, if a version ran before and neither has
+  /// data.
   public static boolean asksForRollback(Service service, Optional<ServiceRollout> rollout) {
     var action = service.updateRules().failureAction();
     boolean isOpen =
         service.spec().updateConfig().isEmpty()
-            || (action.equals("pause") && service.labels().containsKey(RolloutLabels.OPEN_FAILURE_ACTION));
+            || (action.equals("pause")
+                && service.labels().containsKey(RolloutLabels.OPEN_FAILURE_ACTION));
     return action.equals("rollback")
         || (isOpen
-            && rollout.flatMap(ServiceRollout::prior).filter(it -> it != PriorState.ABSENT).isPresent()
+            && rollout
+                .flatMap(ServiceRollout::prior)
+                .filter(it -> it != PriorState.ABSENT)
+                .isPresent()
             && !service.rollout().isRollback()
             && !service.spec().runsToEnd()
             && !ServiceCluster.isMember(service)
             && !Trials.hasData(service)
-            && service.previousSpec().filter(it -> !Revisions.hasSameTasks(it, service.spec())).isPresent());
+            && service
+                .previousSpec()
+                .filter(it -> !Revisions.hasSameTasks(it, service.spec()))
+                .isPresent());
   }
 
   /// Whether the service returns to its previous version if the release fails its visitors, even

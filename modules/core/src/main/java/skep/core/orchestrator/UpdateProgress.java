@@ -1,15 +1,14 @@
 package skep.core.orchestrator;
 
-import java.util.stream.Stream;
-import skep.core.revisions.ReturnedSpecs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.core.canary.Trials;
 import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
-import skep.core.revisions.Revisions;
+import skep.core.revisions.ReturnedSpecs;
 import skep.core.store.ClusterState;
 import skep.model.Canary;
 import skep.model.CanaryProgress.CanaryOutcome;
@@ -24,7 +23,6 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
-import skep.spec.KeptBackups;
 import skep.spec.StartTimeout;
 
 /// Tracks the update of a service's template, and handles failing tasks: pause, rollback or
@@ -69,9 +67,8 @@ final class UpdateProgress {
       return ofCluster.orElse(service);
     }
     var cause = causeToTakeBack(service);
- if (cause.isPresent() && rollout.canary().isEmpty()) {
-      return failed(
-          service, service.updateStatus().orElseThrow(), ": " + cause.get(), slots, true);
+    if (cause.isPresent() && rollout.canary().isEmpty()) {
+      return failed(service, service.updateStatus().orElseThrow(), ": " + cause.get(), slots, true);
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
     var canary = rollout.canary();
@@ -121,7 +118,8 @@ final class UpdateProgress {
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
   }
 
-  /// Returns the crashes or the failed requests, as text, for which a running deployment rolls the service back.
+  /// Returns the crashes or the failed requests, as text, for which a running deployment rolls the
+  /// service back.
   private Optional<String> causeToTakeBack(Service service) {
     if (!asksForRollback(service)
         || service.updateStatus().isEmpty()
@@ -175,7 +173,8 @@ final class UpdateProgress {
   }
 
   private boolean asksForRollback(Service service) {
- return ReleaseCrashes.asksForRollback(service, running(service).map(ReleaseCrashes::rollout).findFirst());
+    return ReleaseCrashes.asksForRollback(
+        service, running(service).map(ReleaseCrashes::rollout).findFirst());
   }
 
   private boolean hasRunningOldTask(Service service) {

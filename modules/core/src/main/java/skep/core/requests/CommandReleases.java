@@ -24,15 +24,15 @@ import skep.model.Service;
 /// Begins a deployment for a request that is not one itself, but gives services of `skep up` a new
 /// version. So an update, a service's rollback and a rolled secret are judged as `up` is.
 ///
-/// A change that replaces no task and a plain restart bring no new version. Such a deployment starts
-/// no canary, and a version that has failed its visitors stays failed.
+/// A change that replaces no task and a plain restart bring no new version. Such a deployment
+/// starts no canary, and a version that has failed its visitors stays failed.
 ///
 /// @param before the state without the request
 /// @param draft has the changes of the request
 record CommandReleases(ClusterState before, Draft draft, Instant now) {
 
-  /// @param urlTimeout counts if it is longer than the default, because a short `--timeout` of these
-  ///   commands only ends their wait
+  /// @param urlTimeout counts if it is longer than the default, because a short `--timeout` of
+  ///   these commands only ends their wait
   /// @return the ids of the deployments, by their stacks
   TreeMap<String, String> begin(boolean isRollback, Duration urlTimeout) {
     var updated =
@@ -40,19 +40,24 @@ record CommandReleases(ClusterState before, Draft draft, Instant now) {
             .filter(action -> action instanceof StoreAction.Put(Service _))
             .flatMap(action -> draft.state().service(action.id()).stream())
             .filter(it -> !it.stack().isEmpty() && it.rules().triesNewVersions())
-            .filter(it -> old(it).filter(old -> !old.specVersion().equals(it.specVersion())).isPresent())
+            .filter(it ->
+                old(it).filter(old -> !old.specVersion().equals(it.specVersion())).isPresent())
             .toList();
     var timeout = Collections.max(List.of(urlTimeout, VisitorTerms.DEFAULT_URL_TIMEOUT));
     var ids = new TreeMap<String, String>();
-    for (var stack : updated.stream().filter(this::hasNewVersion).map(Service::stack).distinct().toList()) {
+    for (var stack :
+        updated.stream().filter(this::hasNewVersion).map(Service::stack).distinct().toList()) {
       var own = updated.stream().filter(it -> it.stack().equals(stack)).toList();
-      var terms = new VisitorTerms(own.stream().allMatch(this::onlyCloses) ? Duration.ZERO : timeout, !isRollback);
+      var terms =
+          new VisitorTerms(
+              own.stream().allMatch(this::onlyCloses) ? Duration.ZERO : timeout, !isRollback);
       begin(stack, own, isRollback, terms).ifPresent(id -> ids.put(stack, id));
     }
     return ids;
   }
 
-  private Optional<String> begin(String stack, List<Service> updated, boolean isRollback, VisitorTerms terms) {
+  private Optional<String> begin(
+      String stack, List<Service> updated, boolean isRollback, VisitorTerms terms) {
     var changed = new TreeSet<>(updated.stream().map(Service::id).toList());
     // The new deployment ends the running ones of these services, so it judges the rest of those.
     var named = new TreeSet<String>();
@@ -77,7 +82,8 @@ record CommandReleases(ClusterState before, Draft draft, Instant now) {
   /// A restart that resumes a paused update tries the failed version again.
   private boolean hasNewVersion(Service service) {
     var old = old(service).orElseThrow();
-    return !Rollouts.isRestart(old, service) || (old.rollout().isPaused() && !service.rollout().isPaused());
+    return !Rollouts.isRestart(old, service)
+        || (old.rollout().isPaused() && !service.rollout().isPaused());
   }
 
   /// Whether the service only loses a route or a port, which no check of a URL may overrule.

@@ -79,13 +79,16 @@ public final class ControlHandler {
       case ControlRequest.InitCluster init -> clusterRequests().init(init);
       case ControlRequest.UpdateCluster update -> clusterRequests().updateCluster(update);
       case ControlRequest.CreateService(var spec) -> services().createService(spec);
-      case ControlRequest.UpdateService update -> released(update.isRollback(), update.urlTimeout(), () -> services().updateService(update));
+      case ControlRequest.UpdateService update ->
+          released(
+              update.isRollback(), update.urlTimeout(), () -> services().updateService(update));
       case ControlRequest.OrderContainers order -> services().orderContainers(order);
       case ControlRequest.RestartTask(var id) -> services().restartTask(id);
       case ControlRequest.IgnoreCluster ignore -> services().ignoreCluster(ignore);
       case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec, List.of());
       case ControlRequest.CreateFile(var kind, var spec) -> createFile(kind, spec);
-      case ControlRequest.UpdateFile update -> released(false, update.rollTimeout().orElse(Duration.ZERO), () -> updateFile(update));
+      case ControlRequest.UpdateFile update ->
+          released(false, update.rollTimeout().orElse(Duration.ZERO), () -> updateFile(update));
       case ControlRequest.PutCertificate(var certificate) -> putCertificate(certificate);
       case ControlRequest.PutMiddlewares(var all) -> middlewares().put(all);
       case ControlRequest.RemoveMiddleware(var name) -> middlewares().remove(name);
@@ -269,10 +272,13 @@ public final class ControlHandler {
           .forEach(service -> EarlierRuns.interrupt(own, service, now));
     }
     boolean isOfVariables = stack.project().filter(ProjectChange::changesVariables).isPresent();
- var request = new DeploymentRequest(stack.stack(), isOfVariables ? DeploymentCause.EDIT
-                : DeploymentCause.FILES,
+    var request =
+        new DeploymentRequest(
+            stack.stack(),
+            isOfVariables ? DeploymentCause.EDIT : DeploymentCause.FILES,
             stack.origin().flatMap(StackOrigin::source).orElse(RevisionSource.NONE),
-            stack.terms().visitors(), isOfVariables);
+            stack.terms().visitors(),
+            isOfVariables);
     var withCanaries =
         new CanaryRequests(draft.state(), own, stack.terms().canary(), !stack.editsVersions(), now)
             .begin(changes);
@@ -298,7 +304,8 @@ public final class ControlHandler {
               request.name(),
               DeploymentCause.ROLLBACK,
               source.withRollback(true),
-              new VisitorTerms(request.urlTimeout(), false), true);
+              new VisitorTerms(request.urlTimeout(), false),
+              true);
       changes = begin(own, rollback, List.of(), changes);
     } else {
       var ids = new CommandReleases(draft.state(), own, now).begin(true, request.urlTimeout());

@@ -78,7 +78,8 @@ public sealed interface ControlRequest {
 
   /// @param isRollback whether `spec` is the previous spec
   /// @param urlTimeout for the check of a release that it begins; zero: the default
-  record UpdateService(String service, long version, ServiceSpec spec, boolean isRollback, Duration urlTimeout)
+  record UpdateService(
+      String service, long version, ServiceSpec spec, boolean isRollback, Duration urlTimeout)
       implements ControlRequest {
     public UpdateService(String service, long version, ServiceSpec spec, boolean isRollback) {
       this(service, version, spec, isRollback, Duration.ZERO);
@@ -102,7 +103,8 @@ public sealed interface ControlRequest {
       String name,
       boolean isStack,
       long number,
-      Duration urlTimeout, boolean isPlain,
+      Duration urlTimeout,
+      boolean isPlain,
       boolean ignoresClusters)
       implements ControlRequest {}
 
@@ -145,7 +147,8 @@ public sealed interface ControlRequest {
   record CreateFile(ObjectKind<? extends StoredFile> kind, FileSpec spec)
       implements ControlRequest {}
 
-  /// @param rollTimeout present if the services that use the file are updated to its newest data; see `urlTimeout` of [UpdateService]
+  /// @param rollTimeout present if the services that use the file are updated to its newest data;
+  ///   see `urlTimeout` of [UpdateService]
   record UpdateFile(
       ObjectKind<? extends StoredFile> kind,
       String name,

@@ -181,7 +181,12 @@ final class ProjectRequests {
       var given = deployed.stream().filter(it -> it.name().equals(service.name())).findFirst();
       if (given.isPresent()) {
         for (var note :
-            List.of(HIDES_TEXTS, OMITS_BACKUPS, UNTRACKED, RolloutLabels.OPEN_PARALLELISM, RolloutLabels.OPEN_FAILURE_ACTION)) {
+            List.of(
+                HIDES_TEXTS,
+                OMITS_BACKUPS,
+                UNTRACKED,
+                RolloutLabels.OPEN_PARALLELISM,
+                RolloutLabels.OPEN_FAILURE_ACTION)) {
           spec = withLabel(spec, note, given.get().labels().getOrDefault(note, ""));
         }
       }

@@ -1,13 +1,13 @@
 package skep.core.requests;
 
-import java.util.Optional;
-import skep.core.revisions.ReturnedSpecs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import skep.core.images.ReplacedImages;
 import skep.core.requests.ControlException.Kind;
 import skep.core.revisions.BadReleases;
 import skep.core.revisions.Releases;
+import skep.core.revisions.ReturnedSpecs;
 import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
@@ -18,7 +18,6 @@ import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.protocol.StackDocument.StackChange;
 import skep.protocol.StackDocument.StackChanges;
-import skep.spec.KeptBackups;
 
 /// Returns a service, or all services of a stack, to a kept revision.
 public final class Rollbacks {
@@ -54,10 +53,12 @@ public final class Rollbacks {
     var before = draft.state();
     var history = history(before, request.name(), request.isStack());
     requireKept(request, history.numbers());
-    if (request.isPlain() && !new Releases(history).rollbackTarget().equals(Optional.of(request.number()))) {
+    if (request.isPlain()
+        && !new Releases(history).rollbackTarget().equals(Optional.of(request.number()))) {
       throw new ControlException(
           Kind.OUT_OF_SEQUENCE,
-          "the last good release of %s has changed while this command ran".formatted(request.name()),
+          "the last good release of %s has changed while this command ran"
+              .formatted(request.name()),
           "run it again; nothing was changed");
     }
     var changes = new ArrayList<StackChange>();
@@ -147,7 +148,8 @@ public final class Rollbacks {
   /// @param name as the request has it
   /// @param warnings gets the reason for another choice
   /// @throws ControlException if there is no such spec
-  public static ServiceSpec previous(ClusterState state, Service service, String name, List<String> warnings) {
+  public static ServiceSpec previous(
+      ClusterState state, Service service, String name, List<String> warnings) {
     var previous =
         service
             .previousSpec()
@@ -166,9 +168,12 @@ public final class Rollbacks {
             .orElseThrow(() ->
                 new ControlException(
                     Kind.PRECONDITION,
-                    blame.get() + ", and the service has no other good revision; nothing was changed",
-                    "see `skep service revisions %s`, and choose one with --to".formatted(service.name())));
-    warnings.add("%s, so the rollback returns to revision %d".formatted(blame.get(), good.number()));
+                    blame.get()
+                        + ", and the service has no other good revision; nothing was changed",
+                    "see `skep service revisions %s`, and choose one with --to"
+                        .formatted(service.name())));
+    warnings.add(
+        "%s, so the rollback returns to revision %d".formatted(blame.get(), good.number()));
     return withRestarts(Revisions.withReplicasOf(good.spec(), service.spec()), service);
   }
 

@@ -1,6 +1,5 @@
 package skep.core.requests;
 
-import skep.core.revisions.ReturnedSpecs;
 import static skep.core.requests.ControlHandler.inSequence;
 
 import java.time.Instant;
@@ -18,7 +17,7 @@ import skep.core.orchestrator.EarlierRuns;
 import skep.core.orchestrator.MemberStops;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.FileRules.VersionChoice;
-import skep.core.revisions.BadReleases;
+import skep.core.revisions.ReturnedSpecs;
 import skep.core.revisions.Revisions;
 import skep.core.store.Draft;
 import skep.core.upgrade.ClientAddressUpgrade;
@@ -120,7 +119,7 @@ final class ServiceRequests {
     if (restoresImage) {
       ReplacedImages.end(draft, service.id());
     }
-    
+
     if (!isInDeployment && service.rules().deploysInOrder()) {
       new DeployOrder(before, draft, handler).updated(service.stack());
       boolean isRestart =
@@ -168,7 +167,9 @@ final class ServiceRequests {
             && service.rules().triesNewVersions()
             && given.taskTemplate().isEquivalent(service.spec().taskTemplate())
             && Revisions.hasSameTasks(service.spec(), given)
-            && (service.rollout().isUpdating() || service.rollout().isPaused() || TrialRequests.isJudged(before, service));
+            && (service.rollout().isUpdating()
+                || service.rollout().isPaused()
+                || TrialRequests.isJudged(before, service));
     var changed =
         (staysPaused || leavesRollout ? service : begun(service, isRollback))
             .withPreviousSpec(Optional.of(ComposeLabels.withoutCreated(previous)))

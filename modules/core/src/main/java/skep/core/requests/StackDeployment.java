@@ -148,7 +148,8 @@ final class StackDeployment {
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
     warnings.addAll(TieWarnings.ofStack(draft.state(), request.stack()));
     if (changes.stream().anyMatch(it -> it.kind().equals(Service.KIND.word()))) {
-      BadReleases.leaving(before, Revisions.servicesOf(before, request.stack())).ifPresent(warnings::add);
+      BadReleases.leaving(before, Revisions.servicesOf(before, request.stack()))
+          .ifPresent(warnings::add);
     }
     var result = StackChanges.of(changes, unchanged, warnings);
     requireOneEntry(draft, result);
@@ -307,7 +308,8 @@ final class StackDeployment {
           kind,
           spec.name(),
           List.of(old.spec().data().equals(spec.data()) ? "labels" : "data"),
-          new ControlRequest.UpdateFile(kind, old.id(), old.version().index(), spec, Optional.empty()));
+          new ControlRequest.UpdateFile(
+              kind, old.id(), old.version().index(), spec, Optional.empty()));
     }
   }
 
@@ -435,8 +437,7 @@ final class StackDeployment {
           Service.KIND,
           spec.name(),
           details,
-          new ControlRequest.UpdateService(
-              old.id(), old.version().index(), next));
+          new ControlRequest.UpdateService(old.id(), old.version().index(), next));
     }
     if (imageWarning.isPresent() && refusals.size() == refused) {
       warnings.add(imageWarning.get());

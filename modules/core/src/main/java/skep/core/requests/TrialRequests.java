@@ -1,6 +1,5 @@
 package skep.core.requests;
 
-import skep.core.orchestrator.ReleaseCrashes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +7,7 @@ import skep.core.canary.Trials;
 import skep.core.deployments.Rollouts;
 import skep.core.deployments.VisitorTerms;
 import skep.core.orchestrator.ClusterRelease;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
@@ -40,7 +40,11 @@ record TrialRequests(Draft draft, Instant now) {
         .filter(spec -> isKept || !spec.taskTemplate().isEquivalent(given.taskTemplate()))
         .map(spec -> isScaled ? Revisions.withReplicasOf(spec, given) : spec)
         .or(() -> beforeHold(service, given))
-        .or(() -> service.previousSpec().filter(_ -> Revisions.hasSameTasks(service.spec(), given) && isJudged(state, service)));
+        .or(() ->
+            service
+                .previousSpec()
+                .filter(_ ->
+                    Revisions.hasSameTasks(service.spec(), given) && isJudged(state, service)));
   }
 
   /// Whether a running deployment may still take the service's version back.

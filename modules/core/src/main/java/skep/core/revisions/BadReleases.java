@@ -1,22 +1,20 @@
 package skep.core.revisions;
 
-import skep.model.Feature;
-import skep.health.Problem;
-import skep.model.ServiceRevision.Blame;
-import java.util.ArrayList;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
-import skep.core.store.Draft;
+import skep.health.Problem;
 import skep.model.Deployment;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.RevisionSource;
+import skep.model.Feature;
 import skep.model.Service;
 import skep.model.ServiceRevision;
+import skep.model.ServiceRevision.Blame;
 import skep.model.ServiceSpec;
 import skep.model.SuspectRelease;
 import skep.model.UrlCheck;
@@ -60,7 +58,9 @@ public final class BadReleases {
             .filter(member ->
                 history
                     .at(member, good)
-                    .filter(old -> !Revisions.isSameVersion(state, old.spec(), history.at(member, current).orElseThrow().spec()))
+                    .filter(old ->
+                        !Revisions.isSameVersion(
+                            state, old.spec(), history.at(member, current).orElseThrow().spec()))
                     .isPresent())
             .map(List::getLast)
             .toList();
@@ -85,7 +85,9 @@ public final class BadReleases {
                 .map(ServiceRevision::name)
                 .toList(),
             changed.stream()
-                .filter(last -> last.isBlamed() && last.blame().filter(it -> it.release() < numbers.getLast()).isPresent())
+                .filter(last ->
+                    last.isBlamed()
+                        && last.blame().filter(it -> it.release() < numbers.getLast()).isPresent())
                 .map(ServiceRevision::name)
                 .toList(),
             deployment.flatMap(Deployment::urlCheck).stream()
@@ -139,14 +141,17 @@ public final class BadReleases {
   private static boolean isBeside(ClusterState state, Problem problem, Service service) {
     return problem.services().stream()
         .limit(1)
-        .anyMatch(name -> Revisions.group(state, service).stream().anyMatch(it -> it.name().equals(name)));
+        .anyMatch(name ->
+            Revisions.group(state, service).stream().anyMatch(it -> it.name().equals(name)));
   }
 
   /// Any service that the release has changed may have broken a route or a port.
   private static boolean isAbout(ClusterState state, Problem problem, Service service) {
     return problem.subject() == Problem.Subject.SERVICE || service.stack().isEmpty()
         ? problem.services().getFirst().equals(service.name())
-        : suspect(state, service.stack()).filter(it -> it.services().contains(service.name())).isPresent();
+        : suspect(state, service.stack())
+            .filter(it -> it.services().contains(service.name()))
+            .isPresent();
   }
 
   /// Marks the version that the blamed release has given the service, and the small changes since.
@@ -155,9 +160,12 @@ public final class BadReleases {
     var stored = Revisions.stored(state, service.id());
     var stack = service.stack();
     if (stored.isEmpty()
-        || RevisionTrust.deployments(state, stack).stream().anyMatch(it -> it.isRunning() && !stored.getLast().isTrusted())) {
+        || RevisionTrust.deployments(state, stack).stream()
+            .anyMatch(it -> it.isRunning() && !stored.getLast().isTrusted())) {
       return List.of();
-    } else if (stack.isEmpty() || !stored.getLast().isTrusted() || !state.managersWithout(Feature.BLAME).isEmpty()) {
+    } else if (stack.isEmpty()
+        || !stored.getLast().isTrusted()
+        || !state.managersWithout(Feature.BLAME).isEmpty()) {
       var last = stored.getLast();
       return last.isBlamed() ? List.of() : List.of(last.asBad().withTrust(false));
     }

@@ -102,7 +102,10 @@ final class InheritedBlame {
       return Optional.empty();
     }
     var starts = new ArrayList<>(List.of(history.time(later.getFirst())));
-    tasks.stream().filter(_ -> !service.spec().runsToEnd()).map(Task::updatedAt).forEach(starts::add);
+    tasks.stream()
+        .filter(_ -> !service.spec().runsToEnd())
+        .map(Task::updatedAt)
+        .forEach(starts::add);
     var failedAfter = blame.get().failedAfter();
     return last.filter(_ -> now.isAfter(Collections.max(starts).plus(failedAfter.multipliedBy(2))))
         .map(it -> it.blamed(new Blame(blame.get().release(), failedAfter, later.getLast())));

@@ -1,6 +1,5 @@
 package skep.core.revisions;
 
-import skep.model.ServiceRevision.Blame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import skep.core.store.ClusterState;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.ServiceRevision;
+import skep.model.ServiceRevision.Blame;
 import skep.model.ServiceSpec;
 import skep.protocol.model.ReleaseState;
 
@@ -64,7 +64,8 @@ public final class Releases {
   private boolean isBadWith(long number, long failed) {
     return number <= failed
         && blamed(failed)
-            .anyMatch(it -> Revisions.stored(state, it.serviceId()).getFirst().stackNumber() <= number)
+            .anyMatch(
+                it -> Revisions.stored(state, it.serviceId()).getFirst().stackNumber() <= number)
         && history.isAlike(number, failed);
   }
 
@@ -104,7 +105,8 @@ public final class Releases {
   long lastChange() {
     int index = numbers.size() - 1;
     while (index > 0
-        && (history.isMinor(numbers.get(index)) || !differs(numbers.get(index - 1), numbers.get(index)))) {
+        && (history.isMinor(numbers.get(index))
+            || !differs(numbers.get(index - 1), numbers.get(index)))) {
       index--;
     }
     return numbers.get(index);
@@ -183,7 +185,11 @@ public final class Releases {
   SortedSet<String> lastGood() {
     var otherImages =
         succeeded.stream()
-            .filter(it -> !history.matches(it, numbers.getLast(), (a, b) -> Revisions.image(a).equals(Revisions.image(b))));
+            .filter(it ->
+                !history.matches(
+                    it,
+                    numbers.getLast(),
+                    (a, b) -> Revisions.image(a).equals(Revisions.image(b))));
     var releases = Stream.concat(newest().stream(), otherImages.limit(1)).toList();
     var ids = new TreeSet<String>();
     for (var member : history.members()) {

@@ -22,7 +22,8 @@ public final class ReturnedSpecs {
 
   /// The spec after a rollback that a user has asked for. It keeps the backup settings, and the
   /// secrets that a command has rotated.
-  public static ServiceSpec rolledBack(ClusterState state, ServiceSpec target, ServiceSpec current) {
+  public static ServiceSpec rolledBack(
+      ClusterState state, ServiceSpec target, ServiceSpec current) {
     var spec = KeptBackups.rolledBack(target, current);
     var container = spec.taskTemplate().containerSpec();
     var secrets =
@@ -32,7 +33,8 @@ public final class ReturnedSpecs {
   }
 
   /// Names the secrets whose earlier data [#rolledBack] does not bring back.
-  public static Stream<String> warnings(ClusterState state, ServiceSpec target, ServiceSpec current) {
+  public static Stream<String> warnings(
+      ClusterState state, ServiceSpec target, ServiceSpec current) {
     return target.taskTemplate().containerSpec().secrets().stream()
         .flatMap(it -> rotated(state, current, it).stream())
         .map(it ->
@@ -47,7 +49,7 @@ public final class ReturnedSpecs {
     var stack = service.labels().getOrDefault(ClusterObject.STACK_LABEL, "");
     return state.object(Secret.KIND, use.id()).stream()
         .filter(_ -> service.rules().usesProjectFiles())
-        .filter(secret -> /*BYCOMMAND*/ !secret.stack().equals(stack))
+        .filter(secret -> secret.isSetByCommand() || !secret.stack().equals(stack))
         .map(_ -> state.serviceIds().getOrDefault(service.name(), ""))
         .flatMap(id -> Revisions.stored(state, id).reversed().stream())
         .filter(ServiceRevision::isTrusted)
@@ -65,7 +67,8 @@ public final class ReturnedSpecs {
     var current = service.spec();
     var spec = service.stack().isEmpty() ? previous : Revisions.withReplicasOf(previous, current);
     var ports = service.withSpec(spec).containerPorts();
-    for (var name : service.rules().triesNewVersions() ? current.setByCommand() : List.<String>of()) {
+    for (var name :
+        service.rules().triesNewVersions() ? current.setByCommand() : List.<String>of()) {
       var next = withSetting(spec, current, name);
       // The earlier version may not listen on a port that it did not have.
       if (!next.equals(spec) && ports.containsAll(service.withSpec(next).containerPorts())) {
@@ -87,8 +90,9 @@ public final class ReturnedSpecs {
     var own = spec.endpointSpec();
     var ports =
         Stream.concat(
-            own.ports().stream().filter(port -> !ServiceSetting.isOfPort(name, port)),
-            source.endpointSpec().ports().stream().filter(it -> ServiceSetting.isOfPort(name, it)))
+                own.ports().stream().filter(port -> !ServiceSetting.isOfPort(name, port)),
+                source.endpointSpec().ports().stream()
+                    .filter(it -> ServiceSetting.isOfPort(name, it)))
             .toList();
     boolean isSame = ports.size() == own.ports().size() && ports.containsAll(own.ports());
     return spec.withLabels(labels)

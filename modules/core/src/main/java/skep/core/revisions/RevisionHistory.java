@@ -1,12 +1,12 @@
 package skep.core.revisions;
 
-import java.util.function.BiPredicate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
 import skep.model.Deployment;
@@ -124,7 +124,8 @@ public record RevisionHistory(
   public RevisionSource source(long number) {
     var sources = sources(number);
     var made = sources.stream().filter(each -> !each.isRollback()).findFirst();
-    if (!hasRollback(number) || (made.isPresent() && isMinor(number))) { return made.orElse(RevisionSource.NONE);
+    if (!hasRollback(number) || (made.isPresent() && isMinor(number))) {
+      return made.orElse(RevisionSource.NONE);
     }
     var named =
         sources.stream().filter(it -> it.isRollback() && !it.commit().isEmpty()).findFirst();
@@ -156,10 +157,15 @@ public record RevisionHistory(
     }
     // An automatic rollback keeps the routes and labels that commands have set.
     boolean isAutomatic =
-        isStack && members.stream().anyMatch(it -> !first(it, number).equals(at(it, number)) && first(it, number).isPresent());
+        isStack
+            && members.stream()
+                .anyMatch(it ->
+                    !first(it, number).equals(at(it, number)) && first(it, number).isPresent());
     return numbers().reversed().stream()
         .filter(earlier -> earlier < number)
-        .filter(earlier -> isAlike(earlier, number) || (isAutomatic && matches(earlier, number, Revisions::hasSameTasks)))
+        .filter(earlier ->
+            isAlike(earlier, number)
+                || (isAutomatic && matches(earlier, number, Revisions::hasSameTasks)))
         .filter(earlier -> !isStack || hasSucceeded(earlier) || !hasRollback(earlier))
         .min(Comparator.comparing(earlier -> !hasSucceeded(earlier)))
         .orElse(0L);
@@ -206,7 +212,9 @@ public record RevisionHistory(
     var changes = new ArrayList<String>();
     for (var member : members) {
       var before = isOldest ? Optional.<ServiceRevision>empty() : at(member, previous);
-      first(member, number).or(() -> at(member, number)).filter(after -> !before.equals(Optional.of(after)))
+      first(member, number)
+          .or(() -> at(member, number))
+          .filter(after -> !before.equals(Optional.of(after)))
           .ifPresent(after -> {
             var image =
                 ImageName.withoutDigest(after.spec().taskTemplate().containerSpec().image());

@@ -1,26 +1,16 @@
 package skep.core.revisions;
 
-import java.util.Optional;
-import skep.model.HistoryEntry.Author;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.core.store.HeapCost;
 import skep.core.store.StoreAction;
-import skep.model.PushedImage;
-import skep.model.PushedImage.ImageVariant;
+import skep.model.HistoryEntry.Author;
 import skep.model.Service;
 import skep.model.ServiceRevision;
-import skep.model.ServiceSpec;
-import skep.model.StoredFile.FileReference;
-import skep.model.StoredFile.FileVersion;
 import skep.text.ImageName;
 
 /// Stores a revision for each change of a service's spec, whether a request or an automatic
@@ -34,8 +24,13 @@ public final class RevisionKeeper {
   /// @param before the state on which `draft` is based
   /// @param isAskedBack whether a request of the pass rolls a service back
   /// @param author of the request, if the pass has only one
-  public static void record(ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack, Optional<Author> author) {
- recordChanges(before, draft, now, isAskedBack, author);
+  public static void record(
+      ClusterState before,
+      Draft draft,
+      Instant now,
+      Predicate<Service> isAskedBack,
+      Optional<Author> author) {
+    recordChanges(before, draft, now, isAskedBack, author);
     for (var action : draft.batch().actions()) {
       if (action instanceof StoreAction.Put(Service service)
           && before.service(service.id()).isPresent()) {
@@ -62,10 +57,16 @@ public final class RevisionKeeper {
     }
   }
 
-  private static void recordChanges(ClusterState before, Draft draft, Instant now, Predicate<Service> isAskedBack, Optional<Author> author) {
+  private static void recordChanges(
+      ClusterState before,
+      Draft draft,
+      Instant now,
+      Predicate<Service> isAskedBack,
+      Optional<Author> author) {
     var changed = new ArrayList<Service>();
     for (var action : draft.batch().actions()) {
-      if (action instanceof StoreAction.Put(Service service) && (isChange(before, service) || isScaled(before, draft.state(), service))) {
+      if (action instanceof StoreAction.Put(Service service)
+          && (isChange(before, service) || isScaled(before, draft.state(), service))) {
         changed.add(service);
       }
     }
@@ -91,7 +92,10 @@ public final class RevisionKeeper {
     var sources = new RevisionSources(before, recorded, isAskedBack, author);
     for (var service : changed) {
       Revisions.implied(recorded, service, now)
-          .or(() -> Optional.of(service).filter(it -> isScaled(before, recorded, it)).map(it -> Revisions.next(recorded, it, now)))
+          .or(() ->
+              Optional.of(service)
+                  .filter(it -> isScaled(before, recorded, it))
+                  .map(it -> Revisions.next(recorded, it, now)))
           .map(revision -> revision.withSource(sources.of(service)))
           .map(revision -> revision.withTrust(RevisionTrust.ofChanged(recorded, service)))
           .map(it -> InheritedBlame.applied(Revisions.stored(recorded, service.id()), it))
@@ -133,6 +137,4 @@ public final class RevisionKeeper {
       draft.put(last.withSpec(previous));
     }
   }
-
-  
 }

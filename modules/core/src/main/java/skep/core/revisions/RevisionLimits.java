@@ -1,17 +1,12 @@
 package skep.core.revisions;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.store.ClusterState;
-import skep.core.store.Draft;
 import skep.core.store.HeapCost;
-import skep.core.store.StoreAction;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.model.Service;
@@ -19,7 +14,6 @@ import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileVersion;
-import skep.text.ImageName;
 
 /// Chooses the revisions that the swarm no longer keeps.
 public final class RevisionLimits {
@@ -58,7 +52,9 @@ public final class RevisionLimits {
     long stateBytes = 0;
     long imageBytes = 0;
     for (var revision : newestFirst) {
-      if (tooMany.contains(revision.id()) || full.contains(revision.serviceId()) || state.service(revision.serviceId()).isEmpty()) {
+      if (tooMany.contains(revision.id())
+          || full.contains(revision.serviceId())
+          || state.service(revision.serviceId()).isEmpty()) {
         excess.add(revision.id());
       } else if (!seen.add(revision.serviceId())) {
         var needs = needs(revision.spec()).stream().filter(id -> !counted.contains(id)).toList();
@@ -134,7 +130,9 @@ public final class RevisionLimits {
   /// Ids of a spec's file data and pushed image.
   private static List<String> needs(ServiceSpec spec) {
     var files = spec.taskTemplate().containerSpec().files().stream().map(FileReference::dataId);
-    return Stream.concat(files, PushedImage.idIn(Revisions.image(spec)).stream()).distinct().toList();
+    return Stream.concat(files, PushedImage.idIn(Revisions.image(spec)).stream())
+        .distinct()
+        .toList();
   }
 
   private static long fileBytes(ClusterState state, String id) {

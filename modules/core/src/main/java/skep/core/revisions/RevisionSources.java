@@ -1,11 +1,11 @@
 package skep.core.revisions;
 
-import skep.model.HistoryEntry.Author;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.core.store.ClusterState;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
+import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.StackOrigin;
@@ -15,12 +15,17 @@ import skep.model.StackOrigin;
 /// @param isAskedBack whether a request of the pass rolled a service back; a job has no status that
 ///   says so
 /// @param author of the request, if the pass has only one
-record RevisionSources(ClusterState before, ClusterState after, Predicate<Service> isAskedBack, Optional<Author> author) {
+record RevisionSources(
+    ClusterState before,
+    ClusterState after,
+    Predicate<Service> isAskedBack,
+    Optional<Author> author) {
 
   /// For a service whose spec has changed in the pass.
   Optional<RevisionSource> of(Service service) {
     // A small change during a rollback leaves the service's status as it is.
-    if (isAskedBack.test(service) || (service.rollout().isRollback() && service.previousSpec().isEmpty())) {
+    if (isAskedBack.test(service)
+        || (service.rollout().isRollback() && service.previousSpec().isEmpty())) {
       // The revision to which a stack returns may be removed before this one.
       return RevisionTrust.deployments(after, service.stack()).stream()
           .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.ROLLBACK)

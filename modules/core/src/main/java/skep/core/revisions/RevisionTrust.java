@@ -1,8 +1,8 @@
 package skep.core.revisions;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Deployment;
@@ -12,7 +12,9 @@ import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceRevision;
 
-/// Decides which revisions of a stack's services are trusted. A new version is trusted when its deployment has succeeded. A service that `skep up` has not deployed also has updates without a deployment, which only need to complete.
+/// Decides which revisions of a stack's services are trusted. A new version is trusted when its
+/// deployment has succeeded. A service that `skep up` has not deployed also has updates without a
+/// deployment, which only need to complete.
 public final class RevisionTrust {
   private RevisionTrust() {}
 
@@ -26,16 +28,15 @@ public final class RevisionTrust {
   /// Whether the service's version, or its last deployment, has not succeeded.
   public static boolean isDoubted(ClusterState state, Service service) {
     return Revisions.lastStored(state, service).filter(last -> !last.isTrusted()).isPresent()
-        || awaiting(state, service).reduce((_, later) -> later)
+        || awaiting(state, service)
+            .reduce((_, later) -> later)
             .filter(last -> last.verdict() != DeploymentVerdict.SUCCEEDED)
             .isPresent();
   }
 
   /// For a version that was implied until now. A failed repetition does not undo a success.
   static boolean ofImplied(ClusterState state, Service service) {
-    var verdicts = awaiting(state, service)
-            .map(Deployment::verdict)
-            .toList();
+    var verdicts = awaiting(state, service).map(Deployment::verdict).toList();
     return verdicts.isEmpty() || verdicts.contains(DeploymentVerdict.SUCCEEDED);
   }
 
@@ -71,7 +72,8 @@ public final class RevisionTrust {
   /// rollback, which leaves no previous spec, proves nothing.
   static void afterUpdate(Draft draft, Service before, Service service) {
     var completed = service.updateStatus().flatMap(UpdateStatus::completedAt);
-    if (completed.isEmpty() || service.rules().triesNewVersions()
+    if (completed.isEmpty()
+        || service.rules().triesNewVersions()
         || completed.equals(before.updateStatus().flatMap(UpdateStatus::completedAt))
         || service.previousSpec().isEmpty()) {
       return;
@@ -101,7 +103,8 @@ public final class RevisionTrust {
   private static void trust(Draft draft, Service service) {
     var stored = Revisions.stored(draft.state(), service.id());
     stored.reversed().stream()
-        .takeWhile(it -> !it.isTrusted() && Revisions.hasSameTasks(it.spec(), stored.getLast().spec()))
+        .takeWhile(
+            it -> !it.isTrusted() && Revisions.hasSameTasks(it.spec(), stored.getLast().spec()))
         .filter(it -> it.equals(stored.getLast()) || !it.isBad() || it.blame().isPresent())
         .map(it -> it.withTrust(true).withBad(it.blame().map(_ -> true)))
         .forEach(draft::put);

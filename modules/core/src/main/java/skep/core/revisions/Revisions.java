@@ -77,13 +77,12 @@ public final class Revisions {
     boolean isOriginal =
         stored.isEmpty() && service.previousSpec().stream().allMatch(old -> isSame(old, spec));
     return ServiceRevision.of(
-                service.id(),
-                stored.isEmpty() ? 1 : stored.getLast().number() + 1,
-                isUndone ? stackNumber : stackNumber + 1,
-                isOriginal ? service.createdAt() : changedAt,
-                spec)
-            .withSource(
-                stored.isEmpty() ? RevisionSources.ofFirst(state, service) : Optional.empty());
+            service.id(),
+            stored.isEmpty() ? 1 : stored.getLast().number() + 1,
+            isUndone ? stackNumber : stackNumber + 1,
+            isOriginal ? service.createdAt() : changedAt,
+            spec)
+        .withSource(stored.isEmpty() ? RevisionSources.ofFirst(state, service) : Optional.empty());
   }
 
   /// The part of a spec that a revision keeps. A restart or a new login is not a revision.
@@ -104,7 +103,8 @@ public final class Revisions {
   static boolean isSameVersion(ClusterState state, ServiceSpec one, ServiceSpec other) {
     var plain = KeptBackups.rolledBack(withReplicasOf(one, other), other);
     var rotated = ReturnedSpecs.rolledBack(state, plain, other);
-    return isAlike(state, plain, other) || (!rotated.equals(plain) && isAlike(state, rotated, other));
+    return isAlike(state, plain, other)
+        || (!rotated.equals(plain) && isAlike(state, rotated, other));
   }
 
   /// Whether a change from one spec to the other replaces no task, unless it asks for a restart.
@@ -120,8 +120,7 @@ public final class Revisions {
   /// Whether the [#difference] is empty. Each status request asks this for many revisions. Most
   /// revisions differ in their image, so comparing the images first avoids the comparison as JSON.
   static boolean isAlike(ClusterState state, ServiceSpec one, ServiceSpec other) {
-    return image(one).equals(image(other))
-        && difference(state, one, other).isEmpty();
+    return image(one).equals(image(other)) && difference(state, one, other).isEmpty();
   }
 
   /// The version of `spec` with the replicas of `current`, which are the operator's setting.

@@ -239,12 +239,14 @@ final class DeploymentsTest {
         change(
             "stack rollback",
             it ->
-                it.world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, false, false)),
+                it.world.ask(
+                    new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, false, false)),
             "replaced by release 3"),
         change(
             "service rollback",
             it ->
-                it.world.ask(new ControlRequest.RollBack("web", false, 1, Duration.ZERO, false, false)),
+                it.world.ask(
+                    new ControlRequest.RollBack("web", false, 1, Duration.ZERO, false, false)),
             "replaced by release 3"),
         change("service update", it -> it.setImage("web", "web:9"), "replaced by release 3"),
         change("env set", it -> it.setVariable("web"), "replaced by release 3"),

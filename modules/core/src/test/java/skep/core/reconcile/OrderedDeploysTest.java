@@ -67,7 +67,7 @@ final class OrderedDeploysTest {
     var result =
         new ControlHandler(draft, world.now(), () -> "s" + ++ids, SampleGroup.alone())
             .handle(request);
-    RevisionKeeper.record(world.state(), draft, world.now(), _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(world.state(), draft, world.now(), _ -> false, Optional.empty());
     world.commit(draft);
     world.settle();
     return result;
@@ -529,7 +529,7 @@ final class OrderedDeploysTest {
             true,
             service("web").hold().orElseThrow().stackRevision(),
             Duration.ZERO,
-            0,
+            false,
             false));
     end("migrate", TaskState.FAILED);
 

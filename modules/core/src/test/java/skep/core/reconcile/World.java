@@ -165,7 +165,7 @@ public final class World {
     if (!isLeader) {
       return plan;
     }
-    RevisionKeeper.record(state, draft, now, _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(state, draft, now, _ -> false, Optional.empty());
     return DeploymentKeeper.run(state, draft, inputs, now, plan);
   }
 

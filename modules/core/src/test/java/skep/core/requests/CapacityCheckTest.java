@@ -1,6 +1,5 @@
 package skep.core.requests;
 
-import skep.core.revisions.RevisionLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +31,7 @@ import skep.core.requests.ControlRequest.CreateService;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.requests.ControlRequest.UpdateService;
 import skep.core.revisions.RevisionKeeper;
+import skep.core.revisions.RevisionLimits;
 import skep.core.store.ClusterState;
 import skep.core.store.ClusterState.RequestOutcome;
 import skep.core.store.Draft;
@@ -96,7 +96,7 @@ class CapacityCheckTest {
                     new ControlHandler(own, world.now(), () -> "id" + ++ids, SampleGroup.alone()));
     new ChangeRecorder(before, request.operation(), Author.of("ann", "", "n1"), world.now())
         .record(draft, handled.actions());
-    RevisionKeeper.record(before, draft, world.now(), _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(before, draft, world.now(), _ -> false, Optional.empty());
     world.commit(draft);
   }
 

@@ -104,7 +104,7 @@ abstract class DeployerFixture {
                 draft,
                 own ->
                     new ControlHandler(own, world.now(), () -> "id" + ++ids, SampleGroup.alone()));
-    RevisionKeeper.record(before, draft, world.now(), _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(before, draft, world.now(), _ -> false, Optional.empty());
     world.commit(draft);
   }
 

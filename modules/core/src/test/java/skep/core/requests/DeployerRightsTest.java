@@ -30,7 +30,6 @@ import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceMode;
-import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.Secret;
@@ -204,15 +203,6 @@ class DeployerRightsTest extends DeployerFixture {
   }
 
   @Test
-  void a_rollback_marks_the_blamed_release() {
-    ask(DEPLOYER, deploy(spec("shop_web")));
-    ask(DEPLOYER, deploy(spec("shop_web", "C.Env=['A=1']")));
-    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, world.state().revision(), false));
-
-    assertThat(world.state().all(ServiceRevision.KIND).values()).anyMatch(ServiceRevision::isBad);
-  }
-
-  @Test
   void a_refusal_about_another_stacks_object_does_not_advise_that_stack() {
     var key = List.of(file("shop", "blog_key", "YQ=="));
     for (var request :
@@ -292,7 +282,8 @@ class DeployerRightsTest extends DeployerFixture {
     var other = file("shop", "shop_restic", "Yg==");
     refused(
         DEPLOYER,
-        new UpdateFile(Secret.KIND, "shop_restic", password.version().index(), other, false),
+        new UpdateFile(
+            Secret.KIND, "shop_restic", password.version().index(), other, Optional.empty()),
         "backups use");
     refused(DEPLOYER, deploy(spec("shop-pr-1_db", "C.Image='postgres:17'")), "--image postgres");
   }

@@ -199,7 +199,7 @@ class MaintenanceRequestsTest {
     assertThatThrownBy(() ->
             ask(
                 new ControlRequest.UpdateFile(
-                    Config.KIND, "page", config.version().index(), larger, false)))
+                    Config.KIND, "page", config.version().index(), larger, Optional.empty())))
         .hasMessageContaining("the limit is 64 KiB");
     assertThatThrownBy(() -> ask(new ControlRequest.Remove(Config.KIND, "page")))
         .hasMessageContaining("in use by the following services: shop_a, shop_b");

@@ -40,7 +40,7 @@ class ProjectRequestsTest {
     now = now.plusSeconds(1);
     var draft = new Draft(state);
     new ControlHandler(draft, now, () -> "id" + ++ids, SampleGroup.alone()).handle(request);
-    RevisionKeeper.record(state, draft, now, _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(state, draft, now, _ -> false, Optional.empty());
     state = StoredObjects.applied(state, draft.batch());
   }
 

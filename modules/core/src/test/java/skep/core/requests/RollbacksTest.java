@@ -64,7 +64,8 @@ class RollbacksTest {
     now = now.plusSeconds(1);
     var draft = new Draft(state);
     var result = new ControlHandler(draft, now, () -> "id" + ++ids, GROUP).handle(request);
-    RevisionKeeper.record(state, draft, now, service -> Rollbacks.concerns(request, service), java.util.Optional.empty());
+    RevisionKeeper.record(
+        state, draft, now, service -> Rollbacks.concerns(request, service), Optional.empty());
     new FileVersionReaper()
         .reconcile(new Reconciler.Inputs(draft.state(), Dirty.everything(state), now, () -> ""))
         .decisions()
@@ -171,7 +172,7 @@ class RollbacksTest {
     var draft = new Draft(state);
 
     draft.put(web.withSpec(web.previousSpec().orElseThrow()).withPreviousSpec(Optional.empty()));
-    RevisionKeeper.record(state, draft, now, _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(state, draft, now, _ -> false, Optional.empty());
     state = StoredObjects.applied(state, draft.batch());
 
     assertThat(numbers("web")).containsExactly(1L, 2L, 3L);
@@ -297,7 +298,7 @@ class RollbacksTest {
         web.withSpec(web.previousSpec().orElseThrow())
             .withPreviousSpec(Optional.empty())
             .withUpdateStatus(Optional.of(UpdateStatus.rollingBack(now, "failed"))));
-    RevisionKeeper.record(state, draft, now, _ -> false, java.util.Optional.empty());
+    RevisionKeeper.record(state, draft, now, _ -> false, Optional.empty());
     state = StoredObjects.applied(state, draft.batch());
 
     assertThat(sources("web")).containsExactly("a", "b", "a<1");

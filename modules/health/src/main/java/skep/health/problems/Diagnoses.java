@@ -218,11 +218,15 @@ record Diagnoses(
         .forEach(consequences::add);
     var last = Optional.of(revisions).filter(it -> !it.isEmpty()).map(RevisionInfo::lastJudged);
     var blamed =
-        last.flatMap(own -> revisions.stream().filter(it -> it.number() == own.blamedWith()).findFirst())
+        last.flatMap(
+                own -> revisions.stream().filter(it -> it.number() == own.blamedWith()).findFirst())
             .or(() -> last)
             .flatMap(RevisionInfo::deployment);
     boolean hasFailed = blamed.filter(it -> it.verdict() == DeploymentVerdict.FAILED).isPresent();
-    var release = blamed.map(Deployment::title).orElse(last.isEmpty() ? "the last release" : "the last update");
+    var release =
+        blamed
+            .map(Deployment::title)
+            .orElse(last.isEmpty() ? "the last release" : "the last update");
     return Optional.of(
         new Diagnosis(
             hasFailed ? release + " has failed" : "the trouble began with " + release,

@@ -110,7 +110,8 @@ record ReleaseBlame(
     var end = update.flatMap(UpdateStatus::completedAt);
     var own = List.of(row.name());
     var unproven = service.rollout().isPaused() ? own : List.<String>of();
-    return Optional.of(new SuspectRelease("", "", since, since, end, own, unproven, List.of(), List.of()));
+    return Optional.of(
+        new SuspectRelease("", "", since, since, end, own, unproven, List.of(), List.of()));
   }
 
   private boolean isBlamed(SuspectRelease release, Problem problem, ServiceHealth row) {
@@ -194,7 +195,8 @@ record ReleaseBlame(
         && HalfWrittenNetworks.rejected(row).isEmpty()
         && !(needsSamePorts
             && (ServiceRemedies.lacksPort(row) || ServiceRemedies.isPausedByPort(row)))
-        && (isBlocked || UpdateBlame.fitsUpdate(row, inherits)) && (release.unproven().contains(row.name()) || inherits || isOnProbation(release, time))
+        && (isBlocked || UpdateBlame.fitsUpdate(row, inherits))
+        && (release.unproven().contains(row.name()) || inherits || isOnProbation(release, time))
         && row.tasks().stream()
             .filter(task -> task.isFailed() && !task.isInterrupted())
             .filter(task -> !task.task().createdAt().isBefore(release.goodFrom()))

@@ -33,7 +33,10 @@ public record ReleaseText(long number, String commit, String subject, String aut
         release.number(),
         SafeText.line(commit(source, release, all)),
         SafeText.line(subject),
-        SafeText.line(release.commandAuthor().orElse(source.isRollback() || source.commit().isEmpty() ? "" : source.author())),
+        SafeText.line(
+            release
+                .commandAuthor()
+                .orElse(source.isRollback() || source.commit().isEmpty() ? "" : source.author())),
         BackupText.ago(release.createdAt(), now));
   }
 
@@ -43,13 +46,13 @@ public record ReleaseText(long number, String commit, String subject, String aut
     return release.takenBack().orElse(release.source());
   }
 
-  /// A change by command keeps the code of the release before it, unless it changes an image. After a failure, services may
-  /// run different commits, so none is named.
+  /// A change by command keeps the code of the release before it, unless it changes an image. After
+  /// a failure, services may run different commits, so none is named.
   private static String commit(
       RevisionSource source, RevisionInfo release, List<RevisionInfo> all) {
     var cause = release.deployment().map(Deployment::cause);
     boolean isEdit = release.isMinor() || cause.equals(Optional.of(DeploymentCause.EDIT));
- if (!source.commit().isEmpty() || !isEdit || release.changesImages()) {
+    if (!source.commit().isEmpty() || !isEdit || release.changesImages()) {
       return source.shortCommit();
     }
     return all.stream()

@@ -10,7 +10,8 @@ import skep.model.ClusterObject.Version;
 /// @param written that version. If it is empty, the first version seen counts
 /// @param deployment the id of the deployment that judges the change, if the leader has begun one
 @RecordBuilder
-public record AwaitedService(String id, String name, boolean isTied, Optional<Version> written, Optional<String> deployment)
+public record AwaitedService(
+    String id, String name, boolean isTied, Optional<Version> written, Optional<String> deployment)
     implements AwaitedServiceBuilder.With {
 
   /// For a command that gave the service no new template.

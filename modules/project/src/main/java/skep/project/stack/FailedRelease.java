@@ -27,7 +27,12 @@ public final class FailedRelease {
             .map(it -> it.outcome() + (it.reason().isEmpty() ? "" : ": " + it.reason()))
             .orElse("one of its services has a version without a success");
     var fault =
-        release.turnedOutBad() ? "turned out bad" : release.blamedWith() != 0 ? "has an image or a value of release %d, which turned out bad".formatted(release.blamedWith()) : "has not succeeded (%s)".formatted(why);
+        release.turnedOutBad()
+            ? "turned out bad"
+            : release.blamedWith() != 0
+                ? "has an image or a value of release %d, which turned out bad"
+                    .formatted(release.blamedWith())
+                : "has not succeeded (%s)".formatted(why);
     context.warn(
         "warning: release %s of %s %s"
             .formatted(context.isForPerson() ? release.number() : release.name(), stack, fault));

@@ -142,9 +142,9 @@ public final class StackBasis {
     return state.stream()
         .flatMap(it -> it.deployments().reversed().stream())
         .filter(each -> each.changesServices() && each.cause() != DeploymentCause.EDIT)
- // The rollback of one service leaves the code of the others.
- .filter(each -> !each.source().equals(RevisionSource.NONE.withRollback(true)))
- .filter(each -> each.verdict() != Deployment.DeploymentVerdict.ROLLED_BACK)
+        // The rollback of one service leaves the code of the others.
+        .filter(each -> !each.source().equals(RevisionSource.NONE.withRollback(true)))
+        .filter(each -> each.verdict() != Deployment.DeploymentVerdict.ROLLED_BACK)
         .findFirst();
   }
 

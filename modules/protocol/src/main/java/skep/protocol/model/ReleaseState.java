@@ -1,9 +1,9 @@
 package skep.protocol.model;
 
-import skep.model.Deployment;
-import java.util.Optional;
 import io.avaje.jsonb.Json;
 import java.util.List;
+import java.util.Optional;
+import skep.model.Deployment;
 import skep.model.Fields;
 
 /// What has become of a stack's revision.
@@ -22,11 +22,11 @@ public record ReleaseState(
     @Json.Property("RollbackTarget") boolean isRollbackTarget,
     @Json.Property("Serving") List<String> serving,
     @Json.Property("Bad") boolean isBad,
- @Json.Property("BlamedWith") long blamedWith,
- @Json.Property("Minor") boolean isMinor,
- @Json.Property("Original") Optional<Deployment> original) {
+    @Json.Property("BlamedWith") long blamedWith,
+    @Json.Property("Minor") boolean isMinor,
+    @Json.Property("Original") Optional<Deployment> original) {
   public ReleaseState {
     serving = Fields.list(serving);
- original = Fields.option(original);
+    original = Fields.option(original);
   }
 }
