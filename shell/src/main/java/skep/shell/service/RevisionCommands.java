@@ -131,7 +131,8 @@ public record RevisionCommands(String noun) {
                 .map(change -> change.replaceFirst(": (?:(?!: ).)* -> .*", ""))
                 .toList());
     var rollback = revision.rollbackText();
-    return rollback.isEmpty() || fields.isEmpty() ? rollback + fields : rollback + ": " + fields;
+    var gap = revision.takenBack().isPresent() ? "; tried " : ": ";
+    return rollback.isEmpty() || fields.isEmpty() ? rollback + fields : rollback + gap + fields;
   }
 
   private static String firstOf(List<String> fields) {

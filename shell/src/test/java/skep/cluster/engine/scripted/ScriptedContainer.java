@@ -1,5 +1,6 @@
 package skep.cluster.engine.scripted;
 
+import skep.model.StoredFile.FileReference;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import skep.model.Task;
 /// | `healthy` | its health check passes from now on |
 /// | `unhealthy` | its health check has failed too often |
 /// | `exit CODE` | exits |
+/// | `variable NAME`, `secret NAME`, `config` | runs the command in that variable, that secret or its only config |
 /// | `linger` | a stop does not end it: it works on until `exit` |
 /// | `ignore-stop` | ignores its stop signal, and is killed after the grace period |
 /// | `idle`, or none | runs without listening |
@@ -96,10 +98,11 @@ public final class ScriptedContainer {
   public String secret(String name) {
     return spec().secrets().stream()
         .filter(reference -> reference.file().name().equals(name))
-        .map(reference -> files.get(reference.versionId()).data())
-        .map(data -> new String(Base64.getDecoder().decode(data), UTF_8))
-        .findFirst()
-        .orElseThrow();
+        .map(this::text).findFirst().orElseThrow();
+  }
+
+  private String text(FileReference reference) {
+    return new String(files.get(reference.versionId()).bytes(), UTF_8);
   }
 
   /// Where this machine has a path that is inside one of the container's mounts.
@@ -143,6 +146,9 @@ public final class ScriptedContainer {
         exit.accept(Integer.parseInt(words[1]));
         work.complete(null);
       }
+      case "variable" -> run(variable(words[1]).orElseThrow());
+      case "secret" -> run(secret(words[1]));
+      case "config" -> run(text(spec().configs().getFirst()));
       case "linger" -> work = new CompletableFuture<>();
       case "ignore-stop" -> ignoresStop = true;
       case "idle", "" -> {}
