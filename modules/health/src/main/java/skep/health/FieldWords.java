@@ -210,6 +210,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.leaves-cluster  cluster that it leaves  NOTE
       compose.source  record of its Compose files  NOTE
       compose.open-parallelism  automatic parallelism  NOTE
+      compose.open-failure-action  automatic action after a failure  NOTE
       compose.omits-backups  record of kept backups  NOTE
       compose.host-copy  record of a copy for backups  NOTE
       compose.untracked  record of untracked files  NOTE

@@ -1,5 +1,8 @@
 package skep.shell.rules;
 
+import java.util.Locale;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -90,11 +93,30 @@ final class WaysToChangeTest {
         .flatMap(way -> Stream.of(Shape.values()).map(shape -> Arguments.of(way, shape)));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("cells")
+  void every_cell(Way way, Shape shape) throws IOException {
+    each_version_gets_the_verdict_of_up(way, shape);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UP, START_FIRST",
+    "UP, STOP_FIRST",
+    "UP, PAUSING",
+    "UP, WITH_DATA",
+    "ENV_SET, STOP_FIRST",
+    "SERVICE_UPDATE, START_FIRST",
+    "DETACHED, PAUSING",
+    "SERVICE_EDIT, WITH_DATA",
+    "DOCKER_CLIENT, STOP_FIRST",
+    "SECRET, STOP_FIRST",
+    "CONFIG, START_FIRST"
+  })
   void each_version_gets_the_verdict_of_up(Way way, Shape shape) throws IOException {
     for (var version : Version.values()) {
-      var stack = "shop" + version.command.length() + version.name().length();
+      var stack = version.name().toLowerCase(Locale.ROOT);
       deploy(stack, way, shape);
       var expected = version == Version.GOOD ? DeploymentVerdict.SUCCEEDED : shape.afterFailure;
 
@@ -121,10 +143,10 @@ final class WaysToChangeTest {
     var command = way == Way.SECRET ? "secret run" : way == Way.CONFIG ? "config" : "variable RUN";
     project.write("secret", OLD).write("config", OLD);
     project.write("compose.yaml", SHOP.formatted(command, OLD, shape.keys));
-    skep("up").exits(0);
-  }
+    skep("up --start-empty").exits(0);
+ }
 
-  private Run skep(String line, String... typed) {
+ private Run skep(String line, String... typed) {
     var environment =
         Map.of("HOME", "/nowhere", "PWD", project.path().toString(), "EDITOR", "sh " + project.path().resolve("editor"));
     return swarm.skep(environment, line, typed);

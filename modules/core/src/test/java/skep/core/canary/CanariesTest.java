@@ -404,7 +404,8 @@ final class CanariesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void an_edit_begins_the_trial_again_also_after_a_pause(boolean isPaused) {
-    canary();
+    up("", web(1));
+    up("5m", updated(web(2), "{\"Parallelism\": 1, \"FailureAction\": \"pause\"}"));
     count(GOOD);
     if (isPaused) {
       crash("web:2");

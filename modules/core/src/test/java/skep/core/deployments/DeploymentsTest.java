@@ -474,11 +474,12 @@ final class DeploymentsTest {
 
   @Test
   void a_stack_keeps_its_last_deployments_and_a_new_stack_of_that_name_none() {
-    for (int version = 1; version <= Deployments.COUNT_MAX + 2; version++) {
+    for (int version = 1; version <= Deployments.COUNT_MAX + 3; version++) {
       up(spec("web", version));
     }
+    // A deployment goes with the next one after its revision.
     assertThat(Deployments.of(world.state(), "shop"))
-        .hasSize(Deployments.COUNT_MAX)
+        .hasSize(Deployments.COUNT_MAX + 1)
         .first()
         .extracting(Deployment::revision)
         .isEqualTo(3L);
