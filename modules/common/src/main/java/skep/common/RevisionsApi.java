@@ -16,15 +16,14 @@ public record RevisionsApi(String noun, String name) {
   }
 
   /// Requests the changes that a rollback would make.
-  ///
-  /// @param isPlain whether the leader refuses the revision unless it is still the last good one
-  public ApiRead<StackChanges> preview(long revision, boolean isPlain) {
-    return rollbackTo(revision).flag("plain", isPlain).one(StackChanges.class);
+  public ApiRead<StackChanges> preview(long revision) {
+ return rollbackTo(revision).one(StackChanges.class);
   }
 
   /// @param urlTimeout how long the rollback's URLs may take to respond
-  public StackRequest rollback(long revision, Duration urlTimeout) {
-    return new StackRequest(rollbackTo(revision))
+  /// @param isPlain whether the leader refuses the revision unless it is still the last good one
+  public StackRequest rollback(long revision, Duration urlTimeout, boolean isPlain) {
+ return new StackRequest(rollbackTo(revision).flag("plain", isPlain))
         .with(StackRequest.StackParameter.URL_TIMEOUT, GoDuration.format(urlTimeout));
   }
 

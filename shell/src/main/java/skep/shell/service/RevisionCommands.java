@@ -1,5 +1,6 @@
 package skep.shell.service;
 
+import skep.client.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -155,8 +156,15 @@ public record RevisionCommands(String noun) {
   ///
   /// @return the leader's response
   public StackChanges rollBack(CommandContext context, Arguments arguments) {
-    // The leader may blame the chosen release when it is asked for the preview.
-    return VersionConflicts.retried(() -> chooseAndRollBack(context, arguments));
+    try {
+      return chooseAndRollBack(context, arguments);
+    } catch (ApiException e) {
+      if (!VersionConflicts.isConflict(e)) {
+        throw e;
+      }
+      context.warn("note: the last good release has just changed, so skep chooses again");
+      return chooseAndRollBack(context, arguments);
+    }
   }
 
   private StackChanges chooseAndRollBack(CommandContext context, Arguments arguments) {
@@ -184,7 +192,7 @@ public record RevisionCommands(String noun) {
             : "Returning %s to %s %d:".formatted(name, word, number);
     var api = new RevisionsApi(noun, name);
     boolean isPlain = !arguments.has(TO.name());
-    var preview = context.get(api.preview(number, isPlain));
+    var preview = context.get(api.preview(number));
     if (isPlain) {
       explainChoice(context, number, revisions);
     }
@@ -212,7 +220,7 @@ public record RevisionCommands(String noun) {
         .filter(revision -> revision.number() == number && !restoresSuccess(revision, revisions))
         .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
-    var write = new StackWrite(api.rollback(number, timeout), Value.nothing());
+    var write = new StackWrite(api.rollback(number, timeout, isPlain), Value.nothing());
     var changes =
         StepExecutor.deploy(context, write.ignoringClusters(ClusterWaits.isOverridden(arguments)));
     changes.warnings().stream().filter(it -> !preview.warnings().contains(it)).forEach(warn);

@@ -241,16 +241,15 @@ final class AppRun {
       world.runFor(Duration.ofSeconds(5));
       require(
           !tasks.hasOldVersionReturned(), Wrong.RUNS, "the old version has returned to its data");
-    } else if (cell.expected() == Expected.FAILS && cell.startsFirst()) {
-      // The other services have lost their old tasks if the flaw shows only after all canaries.
-      boolean isLate = cell.hasCanary() && cell.row().has(Trait.REPLICAS_DIFFER);
-      awaitVersion(endsTask() || isLate ? List.of(AppShape.WEB) : shape.takenBack(), OLD);
+    } else if (cell.expected() == Expected.FAILS) {
+ // A crash takes back only the service that has crashed.
+ awaitVersion(endsTask() ? List.of(AppShape.WEB) : shape.changed(), OLD);
     } else {
       world.runUntil(() -> !tasks.versions(AppShape.WEB).contains(NEW), SETTLING);
     }
   }
 
-  /// Such a version pauses its update, as `failure_action` says.
+  
   private boolean endsTask() {
     return cell.row().flaw().filter(Flaw::endsTask).isPresent();
   }
@@ -273,10 +272,8 @@ final class AppRun {
         (succeeded > 1) == (first.hasSucceeded() || second.hasSucceeded()),
         Wrong.WORDS,
         "`releases` and the exit codes disagree");
-    boolean isFixed = cell.startsFirst() || cell.shape() == AppShape.VOLUME;
-    if (isFixed && cell.expected() == Expected.FAILS && !endsTask() && wrongs.isEmpty()) {
-      require(
-          releases.contains("rolled back") == cell.startsFirst(),
+    if (cell.expected() == Expected.FAILS && wrongs.isEmpty()) {
+ require(releases.contains("rolled back") == (cell.shape() != AppShape.VOLUME),
           Wrong.WORDS,
           "`releases` does not tell rightly whether the version was rolled back");
     }

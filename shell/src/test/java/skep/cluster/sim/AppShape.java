@@ -47,10 +47,7 @@ enum AppShape {
     return this == SEVERAL ? List.of(WEB, API, WORKER) : List.of(WEB);
   }
 
-  /// The changed services that start first.
-  List<String> takenBack() {
-    return this == SEVERAL ? List.of(WEB, API) : List.of(WEB);
-  }
+  
 
   String composeFile(int version, int replicas, boolean hasHealthCheck, Broken broken) {
     var hosts = broken == Broken.OTHER_URL ? List.of(HOST, Broken.ROUTE) : List.of(HOST);

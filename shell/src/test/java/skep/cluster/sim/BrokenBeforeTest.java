@@ -266,12 +266,9 @@ class BrokenBeforeTest {
         });
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"VOLUME", "PROXY"})
-  void a_rollback_is_advised_for_a_url_that_the_release_has_broken(AppShape shape) {
-    play(
-        failing(Call::isToNewVersion),
-        shape,
+  @Test
+ void a_rollback_is_advised_for_a_url_that_the_release_has_broken() {
+ play(failing(Call::isToNewVersion), AppShape.VOLUME,
         Traffic.NONE,
         Broken.NOTHING,
         run -> {
@@ -284,21 +281,20 @@ class BrokenBeforeTest {
         });
   }
 
-  @Test
-  void a_take_back_names_the_service_that_keeps_the_rejected_version() {
+  @ParameterizedTest
+  @EnumSource(names = {"SEVERAL", "PROXY"})
+  void a_take_back_returns_the_services_that_stop_first(AppShape shape) {
     play(
         failing(Call::isToNewVersion),
-        AppShape.SEVERAL,
+        shape,
         Traffic.NONE,
         Broken.NOTHING,
         run -> {
-          assertThat(output(run.up(2), 1))
-              .contains(
-                  "shop_worker still runs the rejected version, and `skep rollback -p shop` returns it");
-          assertThat(versions(run, AppShape.WORKER)).containsExactly(2);
-
-          output(run.skep("rollback -p shop"), 0);
-          assertThat(versions(run, AppShape.WORKER)).containsExactly(1);
+          assertThat(output(run.up(2), 1)).contains("rolled back").containsPattern("exit 1 after \\d\\d s");
+          for (var service : shape.changed()) {
+            assertThat(versions(run, service)).containsExactly(1);
+          }
+          assertThat(status(run)).containsPattern("url +ok");
         });
   }
 

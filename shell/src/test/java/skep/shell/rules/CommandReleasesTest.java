@@ -288,6 +288,20 @@ final class CommandReleasesTest {
   }
 
   @Test
+  void a_take_back_names_the_service_with_data_that_keeps_the_rejected_version() throws IOException {
+    for (int version = 1; version <= 2; version++) {
+      var worker = "{<<: *base, environment: [V=%d], volumes: ['data:/data']}\nvolumes: {data: {}}".formatted(version);
+      project.compose(SHOP.formatted(version, version == 1 ? 200 : 500, "").replace("{<<: *base}", worker));
+      assertThat(skep("up").exits(version - 1).err().contains("shop_worker still runs the rejected version"))
+          .isEqualTo(version == 2);
+    }
+
+    skep("rollback").exits(0);
+
+    assertThat(swarm.container("shop_worker").variable("V")).contains("1");
+  }
+
+  @Test
   void the_routes_of_a_broken_site_can_be_removed() throws IOException {
     project.compose(SHOP.formatted(1, 500, ""));
     skep("up --timeout 20s").exits(1);

@@ -6,13 +6,16 @@ import java.nio.file.Path;
 
 /// The directory of a Compose project under test.
 ///
-/// Services that merge `*base` have an image, and their updates are monitored for no time.
+/// Services that merge `*base` have an image, and their updates are monitored for no time. With `*pausing` as its `deploy`, a service is not taken back.
 record ComposeDirectory(Path path) {
   private static final String BASE =
       """
       x-deploy: &deploy
         update_config: {monitor: 1ms}
         rollback_config: {monitor: 1ms}
+      x-pausing: &pausing
+        <<: *deploy
+        update_config: {monitor: 1ms, failure_action: pause}
       x-base: &base {image: registry.test/app, deploy: *deploy}
       """;
 

@@ -32,7 +32,7 @@ final class IncidentsTest {
           depends_on: [db]
           environment: {LEVEL: '${LEVEL:-info}'}
           labels: {skep.route.shop.test: 80/http}
-          deploy: {<<: *deploy, placement: {constraints: [node.hostname==node1]}}
+          deploy: {<<: *pausing, placement: {constraints: [node.hostname==node1]}}
       volumes: {data: {}}
       """;
 

@@ -1,5 +1,6 @@
 package skep.cluster.api.services;
 
+import java.util.Set;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,45 +32,52 @@ public final class BlameRecorder {
 
   /// Starts the regular checks; call on the loop.
   public static void start(EventLoop loop, ManagerAccess manager, BooleanSupplier leads) {
-    loop.schedule(
-        PERIOD,
-        () -> {
-          var state = manager.state();
-          var stacks =
-              state.services().values().stream()
-                  .filter(it -> leads.getAsBoolean() && !it.stack().isEmpty())
-                  .filter(it ->
-                      Revisions.lastStored(state, it)
-                          .filter(last -> last.createdAt().plus(WATCHED_FOR).isAfter(loop.now()))
-                          .isPresent())
-                  .map(Service::stack)
-                  .collect(Collectors.toSet());
-          var _ =
-              record(manager, it -> stacks.contains(it.stack()))
-                  .thenRun(() -> loop.execute(() -> start(loop, manager, leads)));
-        });
+    loop.schedule(PERIOD, () -> check(loop, manager, leads, Set.of()));
+  }
+
+  /// Stores a mark only at the second check that asks for it. A host that has just died still looks
+  /// well, so its errors pass for a release's for a moment.
+  ///
+  /// @param asked the ids of the revisions that the last check would have marked
+  private static void check(EventLoop loop, ManagerAccess manager, BooleanSupplier leads, Set<String> asked) {
+    var state = manager.state();
+    var stacks =
+        state.services().values().stream()
+            .filter(it -> leads.getAsBoolean() && !it.stack().isEmpty())
+            .filter(it -> Revisions.lastStored(state, it).filter(last -> last.createdAt().plus(WATCHED_FOR).isAfter(loop.now())).isPresent())
+            .map(Service::stack)
+            .collect(Collectors.toSet());
+    var _ =
+        record(manager, it -> stacks.contains(it.stack()), asked::contains)
+            .thenAccept(next -> loop.execute(() -> loop.schedule(PERIOD, () -> check(loop, manager, leads, next))));
   }
 
   /// Checks the service's stack, or else the service alone.
-  public static CompletableFuture<Void> record(ManagerAccess manager, Service service) {
+  public static CompletableFuture<?> record(ManagerAccess manager, Service service) {
     return service.stack().isEmpty()
         ? record(manager, it -> it.id().equals(service.id()))
         : record(manager, service.stack());
   }
 
-  static CompletableFuture<Void> record(ManagerAccess manager, String stack) {
+  static CompletableFuture<?> record(ManagerAccess manager, String stack) {
     return record(manager, it -> it.stack().equals(stack) && !stack.isEmpty());
+  }
+
+  /// @param isMeant selects whole stacks
+  public static CompletableFuture<?> record(ManagerAccess manager, Predicate<Service> isMeant) {
+    return record(manager, isMeant, _ -> true);
   }
 
   /// The result never fails, because a rollback must work even if the reports are unavailable.
   ///
-  /// @param isMeant selects whole stacks
-  public static CompletableFuture<Void> record(ManagerAccess manager, Predicate<Service> isMeant) {
+  /// @param mayWrite tests the id of a revision
+  /// @return the ids of the revisions whose marks are due, written or not
+  private static CompletableFuture<Set<String>> record(ManagerAccess manager, Predicate<Service> isMeant, Predicate<String> mayWrite) {
     var state = manager.state();
     var now = manager.asOf();
     var services = state.services().values().stream().filter(isMeant).toList();
     if (services.stream().allMatch(it -> Revisions.lastStored(state, it).isEmpty())) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(Set.of());
     }
     var rows =
         services.stream()
@@ -81,15 +89,17 @@ public final class BlameRecorder {
     return LeaderReports.read(manager, now)
         .thenCompose(reports -> {
           var problems = ProblemList.of(rows, state.nodes().values(), List.of(), reports, now);
-          var marks = List.<ClusterObject>copyOf(BadReleases.marks(state, services, problems, now));
+          var due = BadReleases.marks(state, services, problems, now);
+          var ids = due.stream().map(ClusterObject::id).collect(Collectors.toSet());
+          var marks = List.<ClusterObject>copyOf(due.stream().filter(it -> mayWrite.test(it.id())).toList());
           // A request may have changed the services since the reports were asked for.
           return marks.isEmpty() || services.stream().anyMatch(it -> !isCurrent(manager, it))
-              ? CompletableFuture.completedFuture("")
+              ? CompletableFuture.completedFuture(ids)
               : manager.submit(
                   "blame-%d-%s".formatted(state.revision(), marks.getFirst().id()),
-                  new ControlRequest.StoreResult(marks));
+                  new ControlRequest.StoreResult(marks)).thenApply(_ -> ids);
         })
-        .handle((_, _) -> null);
+        .exceptionally(_ -> Set.of());
   }
 
   private static boolean isCurrent(ManagerAccess manager, Service service) {

@@ -56,8 +56,7 @@ public final class RevisionEndpoints {
             WorkerAccess.FULL,
             new Answerer.Leader((manager, call) ->
                 ClusterWrites.limited(
-                        recordBlame(manager, call, isStack)
-                            .thenCompose(_ -> manager.preview(call, request(call, isStack))))
+                        manager.preview(call, request(call, isStack)))
                     .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
         Route.write(
             "POST",
@@ -97,7 +96,7 @@ public final class RevisionEndpoints {
             .toList());
   }
 
-  private static CompletableFuture<Void> recordBlame(
+  private static CompletableFuture<?> recordBlame(
       ManagerAccess manager, Call call, boolean isStack) {
     return isStack
         ? BlameRecorder.record(manager, call.id())

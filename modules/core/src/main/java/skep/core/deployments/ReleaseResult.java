@@ -86,10 +86,7 @@ record ReleaseResult(
   }
 
   private boolean returnsLate(String name) {
-    return release.services().stream()
-        .filter(it -> it.name().equals(name))
-        .flatMap(it -> release.crashes(state, it).stream())
-        .anyMatch(ReleaseCrashes::returnsWithoutOldTasks);
+    return evidence.services().stream().anyMatch(it -> it.name().equals(name) && it.returnsLate());
   }
 
   private Comparison compared(Comparison known, ServiceEvidence service, List<String> admitted) {
@@ -185,7 +182,7 @@ record ReleaseResult(
         services.stream().anyMatch(it -> it.name().equals(worse.service()))
             ? List.of(worse.service())
             : needed;
-    Predicate<ServiceEvidence> returns = it -> it.canReturn() || returnsLate(it.name());
+    Predicate<ServiceEvidence> returns = it -> it.canReturn() || it.returnsLate();
     return (worse.takesBack() || services.stream().anyMatch(it -> it.canary().isPresent()))
         && services.stream().anyMatch(returns)
         && services.stream().allMatch(returns.or(it -> !causes.contains(it.name())));

@@ -1,5 +1,7 @@
 package skep.core.urls;
 
+import skep.core.urls.ReleaseEvidence.ServiceEvidence;
+import skep.core.urls.ReleaseEvidence.Interference;
 import java.time.Duration;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
 
@@ -8,7 +10,7 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
   /// So many good responses in a row show that the old tasks work, and are no lucky ones.
   private static final int OLD_GOOD_RESPONSES = 3;
 
-  /// A new version's timeout is divided by this if the old tasks work and the version's failure is
+  /// A new version's timeout is divided by this if the old version works and the new one's failure is
   /// lasting ([ProbeReply#isLasting]). Such a version is unlikely to be still starting.
   static final int ERROR_TIMEOUT_DIVISOR = 6;
 
@@ -44,8 +46,18 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
     return latest.requests() == OLD_GOOD_RESPONSES && latest.failed() == 0;
   }
 
+  /// Whether the URL worked until the release, nothing else has disturbed it since, and all services
+  /// can return to their previous version. Visitors get the failures until they do.
+  private boolean endsOutage() {
+    return url.before().hasGoodResponse()
+        && url.interference() == Interference.NONE
+        && !url.since().isAfter(release.startedAt())
+        && !release.services().isEmpty()
+        && release.services().stream().allMatch(ServiceEvidence::returnsLate);
+  }
+
   private Duration timeout(ProbeReply reply) {
-    return oldTasksWork() && reply.isLasting()
+    return (oldTasksWork() || endsOutage()) && reply.isLasting()
         ? release.timeout().dividedBy(ERROR_TIMEOUT_DIVISOR)
         : release.timeout();
   }

@@ -77,14 +77,14 @@ public record ReleaseEvidence(
   /// @param oldWaiting further requests of the old tasks, which have no response yet
   /// @param canary present while one is open
   /// @param canReturn whether old tasks run, to which skep may go back
+  /// @param returnsLate whether skep may go back to the previous version without old tasks
   public record ServiceEvidence(
       String name,
       Optional<Instant> observedAt,
       CanaryCounts sides,
       long oldWaiting,
       Optional<CanaryProgress> canary,
-      boolean canReturn,
-      Optional<Instant> doubtedUntil) {
+      boolean canReturn, boolean returnsLate, Optional<Instant> doubtedUntil) {
 
     /// The counts that decide. A request that hangs fails later than one that is refused, so the
     /// new version fails only if it would also after the failure of all that the old tasks keep
