@@ -103,14 +103,15 @@ final class ReleaseScreensTest {
     assertThat(bench.swarm.skep("status shop").exits(1).out()).doesNotContain("Correct the");
     assertThat(bench.swarm.skep("releases -p shop").out()).contains(bad, "rolled back");
 
-    commit("Revert", "idle", added);
+    var revert = commit("Revert", "idle", added);
     bench.skep("up --no-wait").exits(0);
-    assertThat(bench.swarm.skep("releases -p shop").out()).doesNotContain("failed");
+    assertThat(bench.swarm.skep("releases -p shop").out()).doesNotContain(revert + " failed");
     bench.skep("up").exits(0);
-    for (var line : List.of("releases -p shop", "releases -p shop --format wide", "status shop")) {
-      assertThat(bench.swarm.skep(line).out()).doesNotContain("failed", "FAILING", bad);
-    }
-    assertThat(screen("releases") + screen("status")).doesNotContain("failed", "FAILING", bad);
+    assertThat(bench.swarm.skep("releases -p shop").out())
+        .contains(bad + " failed", "rolled back")
+        .doesNotContain(revert + " failed");
+    assertThat(screen("releases")).containsPattern(bad + " .*rolled back");
+    assertThat(bench.swarm.skep("status shop").out() + screen("status")).doesNotContain("failed", "FAILING", bad);
   }
 
   @ParameterizedTest

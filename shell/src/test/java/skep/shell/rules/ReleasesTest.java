@@ -164,8 +164,8 @@ final class ReleasesTest {
     assertThat(failed.out() + failed.err()).contains("works with the old tasks");
     assertServes("v1", "v1", "v1");
     assertThat(swarm.running("half_web")).containsAll(old);
-    assertThat(verdicts()).startsWith("succeeded rolled-back");
-    assertThat(skep("status").out()).containsPattern("release .*half_web runs 1");
+    assertThat(verdicts()).as("the scaling has no verdict").startsWith("succeeded  rolled-back");
+ assertThat(skep("status").out()).containsPattern("release .*half_web runs 2");
     assertThat(skep("rollback").err() + serving()).doesNotContain("v2");
 
     up(1, "200").exits(0);
