@@ -27,6 +27,8 @@ public final class FakeApi implements Api {
       Map.ofEntries(
           Map.entry("GET /skep/whoami", ModelJson.write(UserRequests.OPERATOR)),
           Map.entry("GET /certificates", "[]"),
+          Map.entry("GET /configs", "[]"),
+          Map.entry("GET /secrets", "[]"),
           Map.entry("GET /skep/data-warnings", "[]"),
           Map.entry("GET /skep/images", "[]"),
           Map.entry("GET /skep/ingress", "[]"),

@@ -41,6 +41,16 @@ public interface Question<T> {
     }
   }
 
+  /// Whether an edited file replaces the data that a command has set.
+  ///
+  /// @param object the kind and the name, such as `secret shop_key`
+  record UseFile(String object) implements Question<Boolean> {
+    @Override
+    public Boolean ask(ProjectContext context) {
+      return context.ui().choosesFile(object);
+    }
+  }
+
   /// Whether the project may be deployed in spite of a warning.
   ///
   /// @param how the end of the question, such as `with compose.override.yaml` or `it anyway`

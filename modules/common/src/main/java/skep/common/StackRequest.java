@@ -20,7 +20,8 @@ public final class StackRequest {
     PRUNE("prune"),
     SPARE("spare"),
     TAKE_BACK("takeBack"),
-    URL_TIMEOUT("urlTimeout");
+    URL_TIMEOUT("urlTimeout"),
+    USE_FILE("useFile");
 
     private final String wire;
 

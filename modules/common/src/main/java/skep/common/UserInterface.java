@@ -48,6 +48,9 @@ public interface UserInterface {
   /// Whether a new project is to run in its directory on this node.
   boolean choosesInPlace();
 
+  /// Whether a secret or config gets the data of its file, and loses what a command has set.
+  boolean choosesFile(String object);
+
   /// What becomes of data that a rename would leave behind.
   DataDecision decideOnData(boolean canKeep);
 

@@ -105,11 +105,22 @@ public record StackDocument(
     public static final String UPDATE = "update";
     public static final String REMOVE = "remove";
 
-    /// The object is in no file, but a service uses it.
+    /// The object stays although the document omits it, or has other data for it.
     public static final String KEEP = "keep";
+
+    /// Why a secret or config keeps its data, if the document has data that a command has replaced.
+    public static final String FILE_IS_STALE = "a command has replaced the data of its file";
+
+    /// The same if the document has neither that data nor the data that the command has set.
+    public static final String FILE_IS_EDITED = "set by command, but its file has changed too";
 
     public StackChange {
       details = Fields.list(details);
+    }
+
+    /// Whether a secret or config keeps the swarm's data in place of the document's.
+    public boolean keepsData() {
+      return details.contains(FILE_IS_STALE) || details.contains(FILE_IS_EDITED);
     }
   }
 }

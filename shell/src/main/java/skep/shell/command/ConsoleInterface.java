@@ -78,6 +78,11 @@ public record ConsoleInterface(Console console) implements UserInterface {
     return confirms("Run it in place?");
   }
 
+  @Override
+  public boolean choosesFile(String object) {
+    return confirms("Use the file for %s? Otherwise the swarm's data stays.".formatted(object));
+  }
+
   /// Asks a question whose default is no.
   public boolean confirms(String question) {
     flush();

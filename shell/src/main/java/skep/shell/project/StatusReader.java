@@ -1,11 +1,13 @@
 package skep.shell.project;
 
+import static java.util.stream.Collectors.joining;
 import static skep.health.ProjectStatus.StatusState.GAP;
 import static skep.health.ProjectStatus.StatusState.UNKNOWN;
 import static skep.health.ProjectStatus.StatusTopic.RELEASE;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.common.ApiRead;
 import skep.common.Exit;
+import skep.common.FilesApi;
 import skep.common.StacksApi;
 import skep.common.SystemApi;
 import skep.common.UserError;
@@ -29,6 +32,8 @@ import skep.health.problems.ProjectRecords;
 import skep.health.problems.SwarmView;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
+import skep.model.Service;
+import skep.model.StoredFile;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.project.env.DeployedProject;
@@ -57,6 +62,10 @@ final class StatusReader {
     var history = SystemApi.lastHour(project.orElse(""));
     context.prefetch(history, UsersApi.caller());
     project.ifPresent(name -> context.prefetch(StacksApi.revisions(name)));
+    var filter = project.map(StacksApi::filter).orElse(Map.of());
+    var secrets = FilesApi.SECRETS.list().filtered(filter);
+    var configs = FilesApi.CONFIGS.list().filtered(filter);
+    context.prefetch(secrets, configs);
     var swarm = new SwarmViews(context.api()).of(project);
     var stacks =
         StackHealth.of(swarm.health().services()).stream()
@@ -75,6 +84,15 @@ final class StatusReader {
     }
     var unread = new TreeMap<StatusTopic, String>();
     var numbers = attempt(StatusTopic.ERRORS, unread, history);
+    var files = new ArrayList<StoredFile>();
+    var fileGaps = new ArrayList<StatusEntry>();
+    try {
+      files.addAll(context.get(secrets));
+      files.addAll(context.get(configs));
+    } catch (ApiException e) {
+      var text = "the secrets and configs could not be read: " + ApiException.reason(e);
+      fileGaps.add(new StatusEntry(RELEASE, "", UNKNOWN, text, "skep secret ls"));
+    }
     // Refused requests would fill the history.
     var user = user();
     var granted =
@@ -96,11 +114,32 @@ final class StatusReader {
       } else {
         own.put(RELEASE, "the project is not granted to " + user.orElseThrow().name());
       }
-      var records =
-          new ProjectRecords(revisions, numbers, own, variables(user, stack.name(), revisions));
+      var gaps = new ArrayList<>(variables(user, stack.name(), revisions));
+      gaps.addAll(fileGaps);
+      files.forEach(file -> olderData(stack, file).ifPresent(gaps::add));
+      var records = new ProjectRecords(revisions, numbers, own, gaps);
       all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf(), screen));
     }
     return all;
+  }
+
+  /// Returns an entry if services of the project lack the data that a command has set in `file`.
+  private static Optional<StatusEntry> olderData(StackHealth stack, StoredFile file) {
+    var users =
+        stack.services().stream()
+            .map(row -> row.service())
+            .filter(service ->
+                service.taskSpec().containerSpec().files().stream()
+                    .anyMatch(use -> use.id().equals(file.id()) && !use.dataId().equals(file.versionId())))
+            .map(Service::name)
+            .collect(joining(", "));
+    if (!file.isSetByCommand() || users.isEmpty()) {
+      return Optional.empty();
+    }
+    var kind = file.kind().word();
+    var text = "%s %s was replaced, but its earlier data is still in %s".formatted(kind, file.name(), users);
+    var repair = "skep %s update --roll %s".formatted(kind, file.name());
+    return Optional.of(new StatusEntry(RELEASE, file.name(), GAP, text, repair));
   }
 
   /// Returns an entry for each replaced variable whose earlier value is deployed. Only a rollback

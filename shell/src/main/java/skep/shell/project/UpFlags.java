@@ -12,6 +12,7 @@ import skep.model.CanaryRule;
 import skep.project.files.ProjectFiles.FileOptions;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.up.UpOptions;
+import skep.project.up.UpOptions.FileChoices;
 import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
 import skep.project.up.UpOptions.ServiceOverrides;
@@ -53,6 +54,11 @@ public record UpFlags(
           "",
           "Deploy a copy, such as a preview, without the files' backup settings");
 
+  static final Option USE_FILE =
+      Option.many("--use-file", "Give this secret or config its file's data, although a command has set other data");
+  static final Option USE_STORED =
+      Option.many("--use-stored", "Keep the data that a command has set for this secret or config, although its file has changed");
+
   public static final Option IN_PLACE =
       Option.flag(
           "--in-place", "", "Bind the project's directory as Compose does, and run on this node");
@@ -85,6 +91,7 @@ public record UpFlags(
     exclude(NO_BACKUPS.name(), "--restore");
     exclude(KEEP_DATA.name(), START_EMPTY.name());
     boolean isDry = arguments.isOn("--dry-run");
+    boolean isCompose = arguments.command().path().contains("compose");
     return new UpOptions(
         named,
         !arguments.isOn("--no-deps"),
@@ -96,8 +103,9 @@ public record UpFlags(
         ClusterWaits.isOverridden(arguments),
         arguments.isOn(NO_BACKUPS.name()),
         arguments.isOn("--share-data"),
-        !arguments.command().path().contains("compose"),
+        !isCompose,
         data(),
+        new FileChoices(arguments.texts(USE_FILE.name()), arguments.texts(USE_STORED.name()), !isCompose),
         images(reuses, environment),
         new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send")),
         site(),

@@ -152,6 +152,7 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     var services = new ArrayList<>(changes.stream().flatMap(ReleaseReport::services).toList());
     services.addAll(started);
     boolean mayChange = changes.map(ReleaseReport::hasChanges).orElse(true);
+    mayChange |= plan.stack().filter(stack -> stack.kept().hasEditedFile()).isPresent();
     for (var step : plan.steps()) {
       switch (step) {
         case UpStep.Restart(var restarts, _) -> services.addAll(restarts.services().keySet());

@@ -225,6 +225,7 @@ public final class StackEndpoints {
                 call.request().query("basis"),
                 call.flag("interrupt"),
                 call.flag("changeSite"),
+                List.of(call.request().query("useFile").orElse("").split(",", -1)),
                 call.request().query("canary").map(StackEndpoints::parseCanary),
                 new VisitorTerms(urlTimeout(call), call.flag("takeBack")),
                 call.flag("edit"),

@@ -145,7 +145,7 @@ public final class ShownFields {
 
   /// A secret or config.
   public static final ShownFields FILE =
-      parse(META + " SkepVersionID Spec{ Name Labels Templating{ Name } }");
+      parse(META + " SkepVersionID SkepRotation{ Stage } Spec{ Name Labels Templating{ Name } }");
 
   /// For documents whose only secrets can be labels, and commands of backups.
   public static final ShownFields ALL = parse("*");

@@ -33,6 +33,7 @@ import skep.model.Node;
 import skep.model.NodeDescription.AttachedContainer;
 import skep.model.PushedImage;
 import skep.model.RevisionSource;
+import skep.model.Rotation;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
@@ -176,16 +177,18 @@ public final class ControlHandler {
     return file.id();
   }
 
+  /// Updates a secret or config but none of its services, and returns its id.
+  String storeFile(StoredFile before, FileSpec spec, Optional<Rotation> rotation) {
+    new FileRules(draft.state(), before.kind())
+        .updated(before, now, spec, rotation, ids)
+        .forEach(draft::add);
+    return before.id();
+  }
+
   private String updateFile(ControlRequest.UpdateFile update) {
     var before = Lookup.find(draft.state(), update.kind(), update.name());
     inSequence(update.version(), before.version());
-    var rotation =
-        isInDeployment
-            ? Rotations.afterDeployment(before, update.spec())
-            : Rotations.afterCommand(draft.state(), before, update.spec());
-    new FileRules(draft.state(), update.kind())
-        .updated(before, now, update.spec(), rotation, ids)
-        .forEach(draft::add);
+    storeFile(before, update.spec(), Rotations.afterCommand(draft.state(), before, update.spec()));
     if (update.rollTimeout().isPresent()) {
       for (var service : draft.state().services().values()) {
         var spec =

@@ -11,6 +11,7 @@ import skep.model.Rotation.RotationStage;
 import skep.model.StoredFile;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
+import skep.protocol.StackDocument.StackChange;
 import skep.text.Hashes;
 
 /// Keeps the [Rotation] of a secret or config. With it, a deployment can tell a file that a command
@@ -46,7 +47,19 @@ final class Rotations {
         : Optional.of(new Rotation(stage, replaced));
   }
 
-  private static boolean isAhead(StoredFile file) {
+  /// Returns why `file` should keep its data when a deployment brings `spec`, or empty if the
+  /// deployment's data applies.
+  static Optional<String> objection(StoredFile file, FileSpec spec) {
+    if (file.rotation().isEmpty() || spec.data().equals(file.spec().data())) {
+      return Optional.empty();
+    }
+    return hashes(file).contains(hash(file, spec))
+        ? Optional.of(StackChange.FILE_IS_STALE)
+        : Optional.of(StackChange.FILE_IS_EDITED).filter(_ -> isAhead(file));
+  }
+
+  /// Whether a command has set data that no deployment has had in its file.
+  static boolean isAhead(StoredFile file) {
     return file.rotation().filter(it -> it.stage() == RotationStage.AHEAD).isPresent();
   }
 

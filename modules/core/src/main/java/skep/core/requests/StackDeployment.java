@@ -289,7 +289,8 @@ final class StackDeployment {
     }
   }
 
-  /// Creates or updates a secret or config.
+  /// Creates or updates a secret or config. Data that a command has set stays, and is reported as
+  /// kept, so that the client can ask for consent. The other settings always follow the request.
   private void applyFile(ObjectKind<? extends StoredFile> kind, FileSpec spec) {
     var existing = find(kind, spec.name());
     if (existing.isEmpty()) {
@@ -299,18 +300,41 @@ final class StackDeployment {
           spec.name(),
           List.of(),
           new ControlRequest.CreateFile(kind, spec));
-    } else if (existing.get().spec().equals(spec)) {
-      unchanged++;
-    } else {
-      var old = existing.get();
+      return;
+    }
+    var old = existing.get();
+    var objection = Rotations.objection(old, spec).filter(_ -> !overrulesCommands(spec.name()));
+    objection.ifPresent(reason -> recordKeptData(old, reason));
+    var next = objection.isPresent() ? spec.withData(old.spec().data()) : spec;
+    var rotation = objection.isPresent() ? old.rotation() : Rotations.afterDeployment(old, spec);
+    if (!next.equals(old.spec())) {
       change(
           StackChange.UPDATE,
           kind,
           spec.name(),
-          List.of(old.spec().data().equals(spec.data()) ? "labels" : "data"),
-          new ControlRequest.UpdateFile(
-              kind, old.id(), old.version().index(), spec, Optional.empty()));
+          List.of(old.spec().data().equals(next.data()) ? "labels" : "data"),
+          () -> handler.storeFile(old, next, rotation));
+      return;
     }
+    unchanged++;
+    if (!rotation.equals(old.rotation())) {
+      draft.put(old.withRotation(rotation));
+    }
+  }
+
+  /// Whether the request's data for this secret or config wins over data that a command has set.
+  /// That needs the user's consent, except in `stack deploy`, which keeps no change by command.
+  private boolean overrulesCommands(String name) {
+    boolean isStackDeploy =
+        request.project().isEmpty()
+            && !request.services().isEmpty()
+            && request.services().stream().noneMatch(it -> it.rules().usesProjectFiles());
+    return isStackDeploy || request.terms().usedFiles().contains(name);
+  }
+
+  private void recordKeptData(StoredFile file, String reason) {
+    var kind = file.kind().word();
+    changes.add(new StackChange(StackChange.KEEP, kind, file.id(), file.name(), List.of(reason)));
   }
 
   /// Records a refusal if a service refers to a network, secret or config that does not exist.
@@ -519,11 +543,17 @@ final class StackDeployment {
   /// the object stays.
   ///
   /// When the whole stack is removed, a secret or config that was restored from a backup stays. It
-  /// replaces a lost file, so the next deployment will need it.
+  /// replaces a lost file, so the next deployment will need it. The same holds for data that a
+  /// command has set and that no file has.
   private List<String> tryRemove(ObjectKind<?> kind, ClusterObject object) {
     if (request.services().isEmpty() && object.labels().containsKey(ComposeLabels.RESTORED)) {
       return List.of(
           "it stands in for a lost file; `skep %s rm %s` deletes it"
+              .formatted(kind.word(), object.name()));
+    }
+    if (request.services().isEmpty() && object instanceof StoredFile it && Rotations.isAhead(it)) {
+      return List.of(
+          "a command has set its data; `skep %s rm %s` deletes it"
               .formatted(kind.word(), object.name()));
     }
     try {

@@ -118,6 +118,7 @@ final class CanariesTest {
                 Optional.empty(),
                 false,
                 false,
+                List.of(),
                 rule,
                 new VisitorTerms(urlTimeout, true),
                 false,

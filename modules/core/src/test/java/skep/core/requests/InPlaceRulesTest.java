@@ -67,6 +67,7 @@ class InPlaceRulesTest extends DeployerFixture {
             Optional.empty(),
             false,
             changesSite,
+            List.of(),
             Optional.empty(),
             VisitorTerms.NONE,
             false,

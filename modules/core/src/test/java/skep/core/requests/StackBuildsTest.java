@@ -69,6 +69,7 @@ class StackBuildsTest extends DeployerFixture {
             Optional.empty(),
             false,
             false,
+            List.of(),
             Optional.empty(),
             VisitorTerms.NONE,
             false,

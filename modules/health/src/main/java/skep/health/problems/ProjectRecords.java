@@ -14,7 +14,7 @@ import skep.protocol.StatsHistory;
 /// @param numbers of a range that ends now; they may include other projects
 /// @param unread for each topic whose data could not be read, the reason
 /// @param gaps status lines that the caller has computed itself, because they need the project's
-///   variables
+///   variables, secrets or configs
 public record ProjectRecords(
     List<RevisionInfo> revisions,
     Optional<StatsHistory> numbers,

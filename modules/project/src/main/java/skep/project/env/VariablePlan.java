@@ -1,6 +1,9 @@
 package skep.project.env;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
@@ -232,6 +236,17 @@ public final class VariablePlan {
   /// The services that use the variables, and the secrets and configs that change.
   public StackSpecs specs() {
     return new StackSpecs(project.stack(), new TreeMap<>(), secrets, configs, services, List.of());
+  }
+
+  /// The secrets and configs whose whole data is one of the new values. The user has chosen that
+  /// data, so it replaces what an earlier command has set.
+  public List<String> givenFiles() {
+    var given =
+        set.values().stream().map(it -> Base64.getEncoder().encodeToString(it.getBytes(UTF_8))).toList();
+    return Stream.concat(secrets.entrySet().stream(), configs.entrySet().stream())
+        .filter(file -> given.contains(file.getValue().get("Data").text()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /// The services whose images have new names, and no digests yet.

@@ -96,6 +96,14 @@ public final class StackWrite {
     return flag(StackParameter.CHANGE_SITE, changes);
   }
 
+  /// Gives these secrets and configs the document's data, even if a command has set theirs.
+  public StackWrite usingFiles(Collection<String> names) {
+    if (!names.isEmpty()) {
+      set(StackParameter.USE_FILE, String.join(",", names));
+    }
+    return this;
+  }
+
   /// Makes [#send] throw [OutdatedPlan] if the stack or its variables have changed. The basis
   /// counts as it is at that time, because earlier steps may renew it.
   public StackWrite plannedOn(StackBasis planned) {

@@ -39,6 +39,7 @@ import skep.project.stack.StackBasis;
 import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
+import skep.protocol.StackDocument.StackChange;
 import skep.protocol.StackRead;
 import skep.protocol.tree.Utf8Paths;
 import skep.spec.ProjectMount;
@@ -247,7 +248,10 @@ public final class EditedFiles {
     var changes = new StackWrite(specs()).editing().preview(context);
     services.keySet().retainAll(Stacks.changedServices(changes).keySet());
     changes.changes().stream()
-        .filter(change -> !change.kind().equals("service"))
+        .filter(change -> change.details().contains(StackChange.FILE_IS_EDITED))
+        .forEach(change -> context.warn("warning: " + KeptData.line(change)));
+    changes.changes().stream()
+        .filter(change -> !change.kind().equals("service") && !change.keepsData())
         .flatMap(change -> Stream.ofNullable(storedPaths.get(change.name())))
         .forEach(paths::add);
   }

@@ -12,6 +12,7 @@ import skep.common.PlanContext;
 import skep.common.ServicesApi;
 import skep.compose.StackSpecs;
 import skep.model.Service;
+import skep.protocol.StackDocument.StackChange;
 import skep.spec.CommandChanges;
 import skep.spec.CommandChanges.Overruled;
 import skep.spec.ServiceSetting;
@@ -21,8 +22,9 @@ import skep.spec.ServiceSetting.SettingKind;
 ///
 /// @param files the specs as the files have them
 /// @param merges by the name of each service that commands have changed
+/// @param data the leader's rows for the secrets and configs that keep the swarm's data
 public record KeptChanges(
-    StackSpecs files, SortedMap<String, CommandChanges> merges, boolean resets) {
+    StackSpecs files, SortedMap<String, CommandChanges> merges, List<StackChange> data, boolean resets) {
 
   static KeptChanges read(PlanContext context, StackSpecs files, boolean resets) {
     var changed =
@@ -41,7 +43,11 @@ public record KeptChanges(
         }
       }
     }
-    return new KeptChanges(files, merges, resets);
+    return new KeptChanges(files, merges, List.of(), resets);
+  }
+
+  KeptChanges withData(List<StackChange> rows) {
+    return new KeptChanges(files, merges, rows, resets);
   }
 
   private static UnaryOperator<String> networkNames(PlanContext context) {
@@ -72,6 +78,11 @@ public record KeptChanges(
     }
   }
 
+  /// Whether the file of a secret or config has an edit that is not deployed.
+  public boolean hasEditedFile() {
+    return data.stream().anyMatch(row -> row.details().contains(StackChange.FILE_IS_EDITED));
+  }
+
   /// What is to be deployed.
   StackSpecs specs() {
     var services = new TreeMap<>(files.services());
@@ -82,6 +93,8 @@ public record KeptChanges(
   }
 
   public void show(PlanContext context) {
+    var note = resets ? ", and --reset does not" : "";
+    data.forEach(row -> context.line(KeptData.line(row) + note));
     merges.forEach((name, merge) -> {
       var overruled = merge.overruled().stream().filter(each -> !isStart(each)).toList();
       if (!overruled.isEmpty()) {

@@ -45,6 +45,7 @@ public record UpOptions(
     boolean sharesData,
     boolean namesOverride,
     DataDecision data,
+    FileChoices choices,
     ImageOptions images,
     FileOptions files,
     SiteWish site,
@@ -70,6 +71,14 @@ public record UpOptions(
       boolean sendsLogins,
       boolean isQuiet,
       boolean isPullQuiet) {}
+
+  /// What the user says about secrets and configs whose data a command has set. Each is named by its
+  /// key or by its name in the swarm.
+  ///
+  /// @param files those that get the data of their files
+  /// @param stored those that keep the swarm's data
+  /// @param areRequired whether an edited file needs a choice; otherwise the swarm's data stays
+  public record FileChoices(List<String> files, List<String> stored, boolean areRequired) {}
 
   /// What the user says about running in place.
   public enum SiteWish {

@@ -96,6 +96,7 @@ final class UpPlanner {
   private final List<String> spared;
 
   private final InPlaceNetworks networks;
+  private final KeptData keptData;
 
   /// The images that the services get, and the build that they need. Empty if the project runs in
   /// place and uses the images of this host's Docker Engine; each call of [#plan] then reads those
@@ -125,6 +126,7 @@ final class UpPlanner {
     }
     FileFaults.warn(context, app.specs().warnings());
     variables.explain(data.app());
+    this.keptData = new KeptData(context, options, data.options(), app.specs());
     var source = options.images().source();
     try {
       rights().beforeUp(options.images().builds() && source.isEmpty());
@@ -250,6 +252,7 @@ final class UpPlanner {
     return new StackWrite(specs)
         .from(origin.withHostData(Optional.of(hostData)))
         .naming(images.names())
+        .usingFiles(keptData.usedFiles())
         .changingSite(site.isChange());
   }
 
@@ -355,12 +358,14 @@ final class UpPlanner {
     services.keySet().removeIf(adjusted::withholds);
     var kept = keptChanges(files.specs().withServices(services));
     var specs = kept.specs();
-    var changes = new PlannedChanges(previewChanges(specs), deployed);
+    var preview = keptData.settle(() -> previewChanges(specs));
+    var rows = preview.changes().stream().filter(row -> !row.keepsData()).toList();
+    var changes = new PlannedChanges(preview.withChanges(rows), deployed);
     return new PlannedStack(
         specs,
         keptChanges(files.specs()).specs(),
         changes,
-        kept,
+        kept.withData(preview.changes().stream().filter(StackChange::keepsData).toList()),
         files,
         UpRestarts.of(context, specs, deployed, this::isRecreated, changes.onlyAddsLabels()),
         app.omitted().isEmpty(),
