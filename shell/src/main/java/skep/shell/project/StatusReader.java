@@ -130,14 +130,17 @@ final class StatusReader {
             .map(row -> row.service())
             .filter(service ->
                 service.taskSpec().containerSpec().files().stream()
-                    .anyMatch(use -> use.id().equals(file.id()) && !use.dataId().equals(file.versionId())))
+                    .anyMatch(use ->
+                        use.id().equals(file.id()) && !use.dataId().equals(file.versionId())))
             .map(Service::name)
             .collect(joining(", "));
     if (!file.isSetByCommand() || users.isEmpty()) {
       return Optional.empty();
     }
     var kind = file.kind().word();
-    var text = "%s %s was replaced, but its earlier data is still in %s".formatted(kind, file.name(), users);
+    var text =
+        "%s %s was replaced, but its earlier data is still in %s"
+            .formatted(kind, file.name(), users);
     var repair = "skep %s update --roll %s".formatted(kind, file.name());
     return Optional.of(new StatusEntry(RELEASE, file.name(), GAP, text, repair));
   }

@@ -118,7 +118,10 @@ public final class UpCommand {
                 "string",
                 "auto: a live table on a terminal; plain: a line for each change, and all output of builds"),
             ProjectFlags.DIRECTORY,
-            flag("--reset", "", "Drop the services' settings that were set by command and are not in the files"),
+            flag(
+                "--reset",
+                "",
+                "Drop the services' settings that were set by command and are not in the files"),
             Option.many("--send", "Also send the files at this path that git does not track"),
             UpFlags.USE_FILE,
             UpFlags.USE_STORED,

@@ -55,9 +55,13 @@ public record UpFlags(
           "Deploy a copy, such as a preview, without the files' backup settings");
 
   static final Option USE_FILE =
-      Option.many("--use-file", "Give this secret or config its file's data, although a command has set other data");
+      Option.many(
+          "--use-file",
+          "Give this secret or config its file's data, although a command has set other data");
   static final Option USE_STORED =
-      Option.many("--use-stored", "Keep the data that a command has set for this secret or config, although its file has changed");
+      Option.many(
+          "--use-stored",
+          "Keep the data that a command has set for this secret or config, although its file has changed");
 
   public static final Option IN_PLACE =
       Option.flag(
@@ -105,7 +109,8 @@ public record UpFlags(
         arguments.isOn("--share-data"),
         !isCompose,
         data(),
-        new FileChoices(arguments.texts(USE_FILE.name()), arguments.texts(USE_STORED.name()), !isCompose),
+        new FileChoices(
+            arguments.texts(USE_FILE.name()), arguments.texts(USE_STORED.name()), !isCompose),
         images(reuses, environment),
         new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send")),
         site(),

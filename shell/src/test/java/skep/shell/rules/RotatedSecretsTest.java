@@ -1,5 +1,6 @@
 package skep.shell.rules;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -70,6 +71,11 @@ final class RotatedSecretsTest {
     return swarm.container("shop_web").secret("key");
   }
 
+  private String site() {
+    var use = swarm.container("shop_web").task().spec().containerSpec().configs().getFirst();
+    return new String(swarm.state().fileData(use).orElseThrow().bytes(), UTF_8);
+  }
+
   @Test
   void the_next_up_keeps_a_rotated_secret_until_a_flag_names_it() throws IOException {
     rotate("second");
@@ -129,7 +135,7 @@ final class RotatedSecretsTest {
     shop.write("key", "leaked").write("site", "first");
     assertThat(output(run("up"))).contains("secret shop_key keeps").doesNotContain("conf keeps");
     assertThat(key()).isEqualTo("rotated");
-    assertThat(swarm.container("shop_web").file("/site")).hasContent("first");
+    assertThat(site()).isEqualTo("first");
 
     shop.write("key", "edited");
     run("up").exits(0);
@@ -150,10 +156,10 @@ final class RotatedSecretsTest {
     assertThat(swarm.skep("status -p shop").out()).doesNotContain("shop_key").contains("site.conf");
 
     run("up").exits(0);
-    assertThat(swarm.container("shop_web").file("/site")).hasContent("second");
+    assertThat(site()).isEqualTo("second");
     assertThat(swarm.skep("status -p shop").out()).doesNotContain("was replaced");
     run("up --use-file site").exits(0);
-    assertThat(swarm.container("shop_web").file("/site")).hasContent("first");
+    assertThat(site()).isEqualTo("first");
   }
 
   @Test
@@ -223,7 +229,9 @@ final class RotatedSecretsTest {
     var config = state.all(StoredFile.Config.KIND).values().iterator().next();
 
     var shown =
-        output(swarm.skep("secret inspect shop_key")) + output(swarm.skep("config inspect site.conf"));
+        output(swarm.skep("secret inspect shop_key"))
+            + output(swarm.skep("config inspect site.conf"));
+    assertThat(output(swarm.skep("history"))).contains("shop_key").doesNotContain("Rotation");
     for (var file : List.<StoredFile>of(secret, config)) {
       var hash = file.rotation().orElseThrow().replaced().getFirst();
       assertThat(shown + file + ModelJson.write(file.withoutData())).doesNotContain(hash);

@@ -25,6 +25,7 @@ import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.StoredFile;
 import skep.model.Task;
 import skep.model.User;
 import skep.model.VolumeBackup;
@@ -163,6 +164,7 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
       case User user -> document(user);
       case HostList list -> document(list);
       case Maintenance maintenance -> document(maintenance.spec());
+      case StoredFile file -> JsonText.read(ModelJson.write(file.withRotation(Optional.empty())));
       // Clients send back the defaults that they have read.
       case Cluster cluster ->
           JsonText.read(ModelJson.write(cluster.withSpec(cluster.spec().withDefaults())));

@@ -221,8 +221,8 @@ public sealed interface ControlRequest {
   /// @param interrupts whether it stops one-shots of earlier versions that still run
   /// @param changesSite whether a stack that runs in place may leave its node or directory; without
   ///   an origin, the stored one is forgotten
-  /// @param usedFiles names of the secrets and configs that get the request's data even if a command
-  ///   has set theirs
+  /// @param usedFiles names of the secrets and configs that get the request's data even if a
+  ///   command has set theirs
   /// @param canary for all services that it changes, in place of their own rules
   /// @param edits whether it only edits the deployed versions, which stay held or on trial
   /// @param images references `name@digest` of the pushed images that get these names

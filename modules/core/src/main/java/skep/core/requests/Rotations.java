@@ -8,6 +8,8 @@ import skep.core.store.ClusterState;
 import skep.model.Feature;
 import skep.model.Rotation;
 import skep.model.Rotation.RotationStage;
+import skep.model.Service;
+import skep.model.ServiceRules;
 import skep.model.StoredFile;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
@@ -25,15 +27,23 @@ final class Rotations {
   /// `skep up` have one.
   static Optional<Rotation> afterCommand(ClusterState state, StoredFile file, FileSpec spec) {
     if (spec.data().equals(file.spec().data())
-        || file.stack().isEmpty()
         || !state.managersWithout(Feature.ROTATIONS).isEmpty()
-        || Revisions.servicesOf(state, file.stack()).stream()
-            .noneMatch(service -> service.spec().rules().usesProjectFiles())) {
+        || !isOfProject(state, file)) {
       return file.rotation();
     }
     var newest = isAhead(file) ? Stream.<String>empty() : Stream.of(hash(file, file.spec()));
     var replaced = Stream.concat(newest, hashes(file).stream()).distinct().limit(HASHES_MAX);
     return Optional.of(new Rotation(RotationStage.AHEAD, replaced.toList()));
+  }
+
+  /// A project that runs in place binds its files. A stored copy that nothing uses exists only to
+  /// be backed up, so it has to follow its file.
+  private static boolean isOfProject(ClusterState state, StoredFile file) {
+    return !file.stack().isEmpty()
+        && Revisions.servicesOf(state, file.stack()).stream()
+            .map(Service::rules)
+            .filter(ServiceRules::usesProjectFiles)
+            .anyMatch(it -> !it.bindsDirectory() || FileUser.all(state).containsKey(file.id()));
   }
 
   /// Returns the rotation that `file` has after a deployment has given it `spec`. A secret

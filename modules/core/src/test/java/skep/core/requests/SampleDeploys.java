@@ -17,7 +17,15 @@ public final class SampleDeploys {
 
   public static DeployTerms terms(Optional<String> basis, boolean interrupts) {
     return new DeployTerms(
-        basis, interrupts, false, List.of(), Optional.empty(), VisitorTerms.NONE, false, List.of(), false);
+        basis,
+        interrupts,
+        false,
+        List.of(),
+        Optional.empty(),
+        VisitorTerms.NONE,
+        false,
+        List.of(),
+        false);
   }
 
   public static DeployStack of(

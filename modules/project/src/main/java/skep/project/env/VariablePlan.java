@@ -242,7 +242,9 @@ public final class VariablePlan {
   /// data, so it replaces what an earlier command has set.
   public List<String> givenFiles() {
     var given =
-        set.values().stream().map(it -> Base64.getEncoder().encodeToString(it.getBytes(UTF_8))).toList();
+        set.values().stream()
+            .map(it -> Base64.getEncoder().encodeToString(it.getBytes(UTF_8)))
+            .toList();
     return Stream.concat(secrets.entrySet().stream(), configs.entrySet().stream())
         .filter(file -> given.contains(file.getValue().get("Data").text()))
         .map(Map.Entry::getKey)

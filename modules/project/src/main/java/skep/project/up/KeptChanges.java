@@ -24,7 +24,10 @@ import skep.spec.ServiceSetting.SettingKind;
 /// @param merges by the name of each service that commands have changed
 /// @param data the leader's rows for the secrets and configs that keep the swarm's data
 public record KeptChanges(
-    StackSpecs files, SortedMap<String, CommandChanges> merges, List<StackChange> data, boolean resets) {
+    StackSpecs files,
+    SortedMap<String, CommandChanges> merges,
+    List<StackChange> data,
+    boolean resets) {
 
   static KeptChanges read(PlanContext context, StackSpecs files, boolean resets) {
     var changed =

@@ -72,8 +72,8 @@ public record UpOptions(
       boolean isQuiet,
       boolean isPullQuiet) {}
 
-  /// What the user says about secrets and configs whose data a command has set. Each is named by its
-  /// key or by its name in the swarm.
+  /// What the user says about secrets and configs whose data a command has set. Each is named by
+  /// its key or by its name in the swarm.
   ///
   /// @param files those that get the data of their files
   /// @param stored those that keep the swarm's data

@@ -59,7 +59,11 @@ public record VariableUpdate(
     var plan = new VariablePlan(project, set, removed);
     var specs = pinned(context, plan);
     DatabaseWarnings.before(context, SpecJson.read(specs).values());
-    var write = new StackWrite(specs).with(plan.change()).usingFiles(plan.givenFiles()).interrupting(interrupts);
+    var write =
+        new StackWrite(specs)
+            .with(plan.change())
+            .usingFiles(plan.givenFiles())
+            .interrupting(interrupts);
     var changes = StepExecutor.deploy(context, write.judgedBy(visitors).dry(isDry));
     return new SentVariables(specs, changes, List.copyOf(plan.notes()));
   }
