@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.model.Rotation.RotationStage;
+import skep.model.DataRotation.RotationStage;
 import skep.model.TaskSpec.LogDriver;
 
 /// A file that the swarm stores for services: a secret or a config. The API never returns the data
@@ -21,9 +21,9 @@ public sealed interface StoredFile extends ClusterObject {
   String versionId();
 
   /// Present if a command has replaced data that came from a project's file (skep's field).
-  Optional<Rotation> rotation();
+  Optional<DataRotation> rotation();
 
-  StoredFile withRotation(Optional<Rotation> rotation);
+  StoredFile withRotation(Optional<DataRotation> rotation);
 
   /// Whether the current data came from a command, and not from a deployment of its project.
   default boolean isSetByCommand() {
@@ -196,7 +196,7 @@ public sealed interface StoredFile extends ClusterObject {
       @Json.Property("UpdatedAt") Instant updatedAt,
       @Json.Property("Spec") FileSpec spec,
       @Json.Property("SkepVersionID") String versionId,
-      @Json.Property("SkepRotation") Optional<Rotation> rotation)
+      @Json.Property("SkepRotation") Optional<DataRotation> rotation)
       implements StoredFile {
     public static final ObjectKind<Secret> KIND =
         new ObjectKind<>("Secret", "SECRET", Secret.class, Access.FULL)
@@ -237,7 +237,7 @@ public sealed interface StoredFile extends ClusterObject {
     }
 
     @Override
-    public Secret withRotation(Optional<Rotation> rotation) {
+    public Secret withRotation(Optional<DataRotation> rotation) {
       return new Secret(id, version, createdAt, updatedAt, spec, versionId, rotation);
     }
 
@@ -250,7 +250,7 @@ public sealed interface StoredFile extends ClusterObject {
           updatedAt,
           spec.withData(""),
           versionId,
-          rotation.map(Rotation::redacted));
+          rotation.map(DataRotation::redacted));
     }
   }
 
@@ -263,7 +263,7 @@ public sealed interface StoredFile extends ClusterObject {
       @Json.Property("UpdatedAt") Instant updatedAt,
       @Json.Property("Spec") FileSpec spec,
       @Json.Property("SkepVersionID") String versionId,
-      @Json.Property("SkepRotation") Optional<Rotation> rotation)
+      @Json.Property("SkepRotation") Optional<DataRotation> rotation)
       implements StoredFile {
     public static final ObjectKind<Config> KIND =
         new ObjectKind<>("Config", "CONFIG", Config.class, Access.FULL);
@@ -289,7 +289,7 @@ public sealed interface StoredFile extends ClusterObject {
 
     @Override
     public Config redacted() {
-      return withRotation(rotation.map(Rotation::redacted));
+      return withRotation(rotation.map(DataRotation::redacted));
     }
 
     @Override
@@ -303,7 +303,7 @@ public sealed interface StoredFile extends ClusterObject {
     }
 
     @Override
-    public Config withRotation(Optional<Rotation> rotation) {
+    public Config withRotation(Optional<DataRotation> rotation) {
       return new Config(id, version, createdAt, updatedAt, spec, versionId, rotation);
     }
 
@@ -316,7 +316,7 @@ public sealed interface StoredFile extends ClusterObject {
           updatedAt,
           spec.withData(""),
           versionId,
-          rotation.map(Rotation::redacted));
+          rotation.map(DataRotation::redacted));
     }
   }
 

@@ -231,7 +231,9 @@ final class RotatedSecretsTest {
     var shown =
         output(swarm.skep("secret inspect shop_key"))
             + output(swarm.skep("config inspect site.conf"));
-    assertThat(output(swarm.skep("history"))).contains("shop_key").doesNotContain("Rotation");
+    assertThat(output(swarm.skep("changes --format json")))
+        .contains("shop_key")
+        .doesNotContain("Rotation");
     for (var file : List.<StoredFile>of(secret, config)) {
       var hash = file.rotation().orElseThrow().replaced().getFirst();
       assertThat(shown + file + ModelJson.write(file.withoutData())).doesNotContain(hash);

@@ -77,7 +77,7 @@ final class UpRequestsTest {
     var environment = Map.of("HOME", "/nowhere", "PWD", directory.resolve("fixed").toString());
     swarm.skep(environment, "up").exits(0);
 
-    for (var command : Map.of("ps", 3, "status", 17).entrySet()) {
+    for (var command : Map.of("ps", 3, "status", 19).entrySet()) {
       var spy = new RequestSpy(swarm, 1);
       var requests = spy.requests();
       spy.run(environment, command.getKey());

@@ -33,7 +33,7 @@ import skep.model.Node;
 import skep.model.NodeDescription.AttachedContainer;
 import skep.model.PushedImage;
 import skep.model.RevisionSource;
-import skep.model.Rotation;
+import skep.model.DataRotation;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
@@ -178,7 +178,7 @@ public final class ControlHandler {
   }
 
   /// Updates a secret or config but none of its services, and returns its id.
-  String storeFile(StoredFile before, FileSpec spec, Optional<Rotation> rotation) {
+  String storeFile(StoredFile before, FileSpec spec, Optional<DataRotation> rotation) {
     new FileRules(draft.state(), before.kind())
         .updated(before, now, spec, rotation, ids)
         .forEach(draft::add);

@@ -25,7 +25,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Limits;
-import skep.model.Rotation;
+import skep.model.DataRotation;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.StoredFile;
@@ -71,7 +71,7 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
       StoredFile before,
       Instant now,
       FileSpec spec,
-      Optional<Rotation> rotation,
+      Optional<DataRotation> rotation,
       Supplier<String> ids) {
     check(spec);
     if (!before.name().equals(spec.name())) {

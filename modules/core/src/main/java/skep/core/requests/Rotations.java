@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.model.Feature;
-import skep.model.Rotation;
-import skep.model.Rotation.RotationStage;
+import skep.model.DataRotation;
+import skep.model.DataRotation.RotationStage;
 import skep.model.Service;
 import skep.model.ServiceRules;
 import skep.model.StoredFile;
@@ -16,7 +16,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.protocol.StackDocument.StackChange;
 import skep.text.Hashes;
 
-/// Keeps the [Rotation] of a secret or config. With it, a deployment can tell a file that a command
+/// Keeps the [DataRotation] of a secret or config. With it, a deployment can tell a file that a command
 /// has overtaken from one that somebody has edited since.
 final class Rotations {
   private static final int HASHES_MAX = 10;
@@ -25,7 +25,7 @@ final class Rotations {
 
   /// Returns the rotation that `file` has after a command has given it `spec`. Only the projects of
   /// `skep up` have one.
-  static Optional<Rotation> afterCommand(ClusterState state, StoredFile file, FileSpec spec) {
+  static Optional<DataRotation> afterCommand(ClusterState state, StoredFile file, FileSpec spec) {
     if (spec.data().equals(file.spec().data())
         || !state.managersWithout(Feature.ROTATIONS).isEmpty()
         || !isOfProject(state, file)) {
@@ -33,7 +33,7 @@ final class Rotations {
     }
     var newest = isAhead(file) ? Stream.<String>empty() : Stream.of(hash(file, file.spec()));
     var replaced = Stream.concat(newest, hashes(file).stream()).distinct().limit(HASHES_MAX);
-    return Optional.of(new Rotation(RotationStage.AHEAD, replaced.toList()));
+    return Optional.of(new DataRotation(RotationStage.AHEAD, replaced.toList()));
   }
 
   /// A project that runs in place binds its files. A stored copy that nothing uses exists only to
@@ -48,13 +48,13 @@ final class Rotations {
 
   /// Returns the rotation that `file` has after a deployment has given it `spec`. A secret
   /// remembers the replaced data, because that may have leaked and other checkouts still have it.
-  static Optional<Rotation> afterDeployment(StoredFile file, FileSpec spec) {
+  static Optional<DataRotation> afterDeployment(StoredFile file, FileSpec spec) {
     var replaced = hashes(file).stream().filter(it -> !it.equals(hash(file, spec))).toList();
     boolean isAdopted = file.isSetByCommand() && spec.data().equals(file.spec().data());
     var stage = isAdopted ? RotationStage.ADOPTED : RotationStage.SUPERSEDED;
     return file instanceof Config || replaced.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Rotation(stage, replaced));
+        : Optional.of(new DataRotation(stage, replaced));
   }
 
   /// Returns why `file` should keep its data when a deployment brings `spec`, or empty if the
@@ -74,7 +74,7 @@ final class Rotations {
   }
 
   private static List<String> hashes(StoredFile file) {
-    return file.rotation().map(Rotation::replaced).orElse(List.of());
+    return file.rotation().map(DataRotation::replaced).orElse(List.of());
   }
 
   /// The object's random id is the salt.

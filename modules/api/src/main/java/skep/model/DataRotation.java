@@ -9,7 +9,7 @@ import java.util.Locale;
 /// @param replaced salted hashes of the files' data that commands have replaced, newest first. Only
 ///   managers have them.
 @Json
-public record Rotation(
+public record DataRotation(
     @Json.Property("Stage") RotationStage stage, @Json.Property("Replaced") List<String> replaced) {
 
   /// How the current data relates to the project's file.
@@ -27,18 +27,18 @@ public record Rotation(
     }
   }
 
-  public Rotation {
+  public DataRotation {
     stage = Fields.need(stage, "Stage");
     replaced = Fields.list(replaced);
   }
 
-  Rotation redacted() {
-    return new Rotation(stage, List.of());
+  DataRotation redacted() {
+    return new DataRotation(stage, List.of());
   }
 
   /// Hides the hashes, with which a reader of a log could test guesses.
   @Override
   public String toString() {
-    return "Rotation[" + stage + "]";
+    return "DataRotation[" + stage + "]";
   }
 }
