@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
-import skep.model.Feature;
 import skep.model.DataRotation;
 import skep.model.DataRotation.RotationStage;
+import skep.model.Feature;
 import skep.model.Service;
 import skep.model.ServiceRules;
 import skep.model.StoredFile;
@@ -16,8 +16,8 @@ import skep.model.StoredFile.FileSpec;
 import skep.protocol.StackDocument.StackChange;
 import skep.text.Hashes;
 
-/// Keeps the [DataRotation] of a secret or config. With it, a deployment can tell a file that a command
-/// has overtaken from one that somebody has edited since.
+/// Keeps the [DataRotation] of a secret or config. With it, a deployment can tell a file that a
+/// command has overtaken from one that somebody has edited since.
 final class Rotations {
   private static final int HASHES_MAX = 10;
 
