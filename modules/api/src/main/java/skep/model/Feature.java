@@ -19,6 +19,9 @@ public record Feature(String name, int level) {
   /// Every node of a running swarm can read this.
   public static final Feature NONE = new Feature("", OLDEST_LEVEL);
 
+  /// See [ServiceRevision.Blame].
+  public static final Feature BLAME = new Feature("the record of a blamed release", LEVEL);
+
   /// A secret or config has a [DataRotation].
   public static final Feature ROTATIONS = new Feature("keeping data that a command has set", LEVEL);
 }

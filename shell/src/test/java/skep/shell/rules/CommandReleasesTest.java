@@ -324,6 +324,17 @@ final class CommandReleasesTest {
   }
 
   @Test
+  void status_shows_that_a_failed_roll_has_left_the_old_data() throws IOException {
+    project.compose(SHOP.formatted(1, 200, "").replace("variable RUN", "secret key")).write("key", "http 80 200 page");
+    skep("up").exits(0);
+
+    skep("secret update --roll shop_key " + project.write("next", "exit 3").path().resolve("next")).exits(1);
+
+    assertThat(swarm.container("shop_web").secret("key")).isEqualTo("http 80 200 page");
+    assertThat(skep("status").exits(1).out()).containsPattern("GAP .*shop_key.*shop_web");
+  }
+
+  @Test
   void a_rollback_keeps_a_rotated_secret() throws IOException {
     deploy(1, 2);
     var next = project.write("next", "new").path().resolve("next");

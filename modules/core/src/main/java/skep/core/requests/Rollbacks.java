@@ -150,12 +150,14 @@ public final class Rollbacks {
   /// @throws ControlException if there is no such spec
   public static ServiceSpec previous(
       ClusterState state, Service service, String name, List<String> warnings) {
-    var previous =
-        service
-            .previousSpec()
-            .orElseThrow(() ->
-                ControlException.rpc(
-                    Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name)));
+    if (service.previousSpec().isEmpty()) {
+      var refusal =
+          ControlException.rpc(Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name));
+      throw service.rules().triesNewVersions() && service.rollout().isRollback()
+          ? refusal.withHint("skep has taken its last change back; --to goes further back")
+          : refusal;
+    }
+    var previous = service.previousSpec().get();
     var blame = BadReleases.warning(state, service, previous);
     if (blame.isEmpty() || !service.rules().triesNewVersions()) {
       blame.ifPresent(warnings::add);

@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -27,7 +28,7 @@ class RotationsTest extends DeployerFixture {
   private UpdateFile rotation(String stack, String data) {
     var old = secret(stack);
     return new UpdateFile(
-        Secret.KIND, old.id(), old.version().index(), old.spec().withData(data), false);
+        Secret.KIND, old.id(), old.version().index(), old.spec().withData(data), Optional.empty());
   }
 
   @Test
