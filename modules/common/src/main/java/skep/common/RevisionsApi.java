@@ -17,13 +17,13 @@ public record RevisionsApi(String noun, String name) {
 
   /// Requests the changes that a rollback would make.
   public ApiRead<StackChanges> preview(long revision) {
- return rollbackTo(revision).one(StackChanges.class);
+    return rollbackTo(revision).one(StackChanges.class);
   }
 
   /// @param urlTimeout how long the rollback's URLs may take to respond
   /// @param isPlain whether the leader refuses the revision unless it is still the last good one
   public StackRequest rollback(long revision, Duration urlTimeout, boolean isPlain) {
- return new StackRequest(rollbackTo(revision).flag("plain", isPlain))
+    return new StackRequest(rollbackTo(revision).flag("plain", isPlain))
         .with(StackRequest.StackParameter.URL_TIMEOUT, GoDuration.format(urlTimeout));
   }
 

@@ -1,6 +1,5 @@
 package skep.shell.service;
 
-import skep.client.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.RevisionsApi;
 import skep.common.ServicesApi;

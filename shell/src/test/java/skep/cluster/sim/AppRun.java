@@ -242,14 +242,13 @@ final class AppRun {
       require(
           !tasks.hasOldVersionReturned(), Wrong.RUNS, "the old version has returned to its data");
     } else if (cell.expected() == Expected.FAILS) {
- // A crash takes back only the service that has crashed.
- awaitVersion(endsTask() ? List.of(AppShape.WEB) : shape.changed(), OLD);
+      // A crash takes back only the service that has crashed.
+      awaitVersion(endsTask() ? List.of(AppShape.WEB) : shape.changed(), OLD);
     } else {
       world.runUntil(() -> !tasks.versions(AppShape.WEB).contains(NEW), SETTLING);
     }
   }
 
-  
   private boolean endsTask() {
     return cell.row().flaw().filter(Flaw::endsTask).isPresent();
   }
@@ -273,7 +272,8 @@ final class AppRun {
         Wrong.WORDS,
         "`releases` and the exit codes disagree");
     if (cell.expected() == Expected.FAILS && wrongs.isEmpty()) {
- require(releases.contains("rolled back") == (cell.shape() != AppShape.VOLUME),
+      require(
+          releases.contains("rolled back") == (cell.shape() != AppShape.VOLUME),
           Wrong.WORDS,
           "`releases` does not tell rightly whether the version was rolled back");
     }

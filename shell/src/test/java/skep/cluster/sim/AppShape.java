@@ -47,8 +47,6 @@ enum AppShape {
     return this == SEVERAL ? List.of(WEB, API, WORKER) : List.of(WEB);
   }
 
-  
-
   String composeFile(int version, int replicas, boolean hasHealthCheck, Broken broken) {
     var hosts = broken == Broken.OTHER_URL ? List.of(HOST, Broken.ROUTE) : List.of(HOST);
     var route = routes(hosts, this == STICKY ? ",sticky" : "");

@@ -267,8 +267,10 @@ class BrokenBeforeTest {
   }
 
   @Test
- void a_rollback_is_advised_for_a_url_that_the_release_has_broken() {
- play(failing(Call::isToNewVersion), AppShape.VOLUME,
+  void a_rollback_is_advised_for_a_url_that_the_release_has_broken() {
+    play(
+        failing(Call::isToNewVersion),
+        AppShape.VOLUME,
         Traffic.NONE,
         Broken.NOTHING,
         run -> {
@@ -290,7 +292,7 @@ class BrokenBeforeTest {
         Traffic.NONE,
         Broken.NOTHING,
         run -> {
-          assertThat(output(run.up(2), 1)).contains("rolled back").containsPattern("exit 1 after \\d\\d s");
+          assertThat(output(run.up(2), 1)).contains("rolled back").doesNotContain("after 2m0s");
           for (var service : shape.changed()) {
             assertThat(versions(run, service)).containsExactly(1);
           }

@@ -147,7 +147,8 @@ final class CommandReleasesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
-  void a_release_with_the_blamed_image_is_good_after_twice_the_time(int minutes) throws IOException {
+  void a_release_with_the_blamed_image_is_good_after_twice_the_time(int minutes)
+      throws IOException {
     deploy(1, 2);
     failAfter(2);
     skep("service update --limit-memory 400M shop_web").exits(0);
@@ -158,7 +159,8 @@ final class CommandReleasesTest {
     var rollback = skep("rollback").exits(0);
 
     assertThat(image()).isEqualTo(minutes < 4 ? "v1" : "v2");
-    assertThat(rollback.err().contains("release 3, which has an image or a value of")).isEqualTo(minutes < 4);
+    assertThat(rollback.err().contains("release 3, which has an image or a value of"))
+        .isEqualTo(minutes < 4);
     assertThat(row(2)).contains("turned out bad");
   }
 
@@ -288,11 +290,19 @@ final class CommandReleasesTest {
   }
 
   @Test
-  void a_take_back_names_the_service_with_data_that_keeps_the_rejected_version() throws IOException {
+  void a_take_back_names_the_service_with_data_that_keeps_the_rejected_version()
+      throws IOException {
     for (int version = 1; version <= 2; version++) {
-      var worker = "{<<: *base, environment: [V=%d], volumes: ['data:/data']}\nvolumes: {data: {}}".formatted(version);
-      project.compose(SHOP.formatted(version, version == 1 ? 200 : 500, "").replace("{<<: *base}", worker));
-      assertThat(skep("up").exits(version - 1).err().contains("shop_worker still runs the rejected version"))
+      var worker =
+          "{<<: *base, environment: [V=%d], volumes: ['data:/data']}\nvolumes: {data: {}}"
+              .formatted(version);
+      project.compose(
+          SHOP.formatted(version, version == 1 ? 200 : 500, "").replace("{<<: *base}", worker));
+      assertThat(
+              skep("up")
+                  .exits(version - 1)
+                  .err()
+                  .contains("shop_worker still runs the rejected version"))
           .isEqualTo(version == 2);
     }
 
@@ -314,7 +324,9 @@ final class CommandReleasesTest {
 
   @Test
   void a_change_by_command_starts_no_canary() throws IOException {
-    project.compose(SHOP.formatted(1, 200, "").replace("    secrets: [key]", "    secrets: [key]\n    x-skep-canary: 1h"));
+    project.compose(
+        SHOP.formatted(1, 200, "")
+            .replace("    secrets: [key]", "    secrets: [key]\n    x-skep-canary: 1h"));
     skep("up").exits(0);
 
     var update = skep("service update --env-add A=1 shop_web").exits(0);
@@ -325,10 +337,13 @@ final class CommandReleasesTest {
 
   @Test
   void status_shows_that_a_failed_roll_has_left_the_old_data() throws IOException {
-    project.compose(SHOP.formatted(1, 200, "").replace("variable RUN", "secret key")).write("key", "http 80 200 page");
+    project
+        .compose(SHOP.formatted(1, 200, "").replace("variable RUN", "secret key"))
+        .write("key", "http 80 200 page");
     skep("up").exits(0);
 
-    skep("secret update --roll shop_key " + project.write("next", "exit 3").path().resolve("next")).exits(1);
+    skep("secret update --roll shop_key " + project.write("next", "exit 3").path().resolve("next"))
+        .exits(1);
 
     assertThat(swarm.container("shop_web").secret("key")).isEqualTo("http 80 200 page");
     assertThat(skep("status").exits(1).out()).containsPattern("GAP .*shop_key.*shop_web");

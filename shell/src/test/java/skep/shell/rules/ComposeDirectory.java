@@ -6,7 +6,8 @@ import java.nio.file.Path;
 
 /// The directory of a Compose project under test.
 ///
-/// Services that merge `*base` have an image, and their updates are monitored for no time. With `*pausing` as its `deploy`, a service is not taken back.
+/// Services that merge `*base` have an image, and their updates are monitored for no time. With
+/// `*pausing` as its `deploy`, a service is not taken back.
 record ComposeDirectory(Path path) {
   private static final String BASE =
       """

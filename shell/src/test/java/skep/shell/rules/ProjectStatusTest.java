@@ -73,8 +73,8 @@ final class ProjectStatusTest {
     swarm.skep(in(project), "up").exits(0);
 
     project.compose("services: {web: {<<: *base, command: exit 1, deploy: *pausing}}");
- swarm.skep(in(project), "up").exits(1);
- assertThat(swarm.skep("status blog").exits(1).out())
+    swarm.skep(in(project), "up").exits(1);
+    assertThat(swarm.skep("status blog").exits(1).out())
         .containsPattern("release +FAILING +2.*: failed")
         .containsOnlyOnce("skep rollback")
         .contains("$ skep rollback -p blog\n");

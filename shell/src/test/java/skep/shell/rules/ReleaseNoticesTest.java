@@ -87,9 +87,11 @@ final class ReleaseNoticesTest {
   void a_change_by_command_has_the_notice_of_a_release() throws IOException {
     deployWithWebhook(CHAT);
 
-    assertThat(eventsOf("service update --env-add V=2 shop_web", 0)).containsExactly("deployment-succeeded");
+    assertThat(eventsOf("service update --env-add V=2 shop_web", 0))
+        .containsExactly("deployment-succeeded");
     assertThat(eventsOf("service rollback shop_web", 0)).containsExactly("deployment-succeeded");
-    assertThat(eventsOf("service update --args 'exit 3' shop_api", 1)).containsExactly("deployment-rolled-back");
+    assertThat(eventsOf("service update --args 'exit 3' shop_api", 1))
+        .containsExactly("deployment-rolled-back");
     assertThat(eventsOf("service update --label-add team=red shop_web", 0)).isEmpty();
     assertThat(eventsOf("restart shop_web", 0)).containsExactly("updated");
   }

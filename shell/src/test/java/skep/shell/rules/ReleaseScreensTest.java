@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -111,7 +110,8 @@ final class ReleaseScreensTest {
         .contains(bad + " failed", "rolled back")
         .doesNotContain(revert + " failed");
     assertThat(screen("releases")).containsPattern(bad + " .*rolled back");
-    assertThat(bench.swarm.skep("status shop").out() + screen("status")).doesNotContain("failed", "FAILING", bad);
+    assertThat(bench.swarm.skep("status shop").out() + screen("status"))
+        .doesNotContain("failed", "FAILING", bad);
   }
 
   @ParameterizedTest

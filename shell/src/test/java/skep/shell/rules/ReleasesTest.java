@@ -165,7 +165,7 @@ final class ReleasesTest {
     assertServes("v1", "v1", "v1");
     assertThat(swarm.running("half_web")).containsAll(old);
     assertThat(verdicts()).as("the scaling has no verdict").startsWith("succeeded  rolled-back");
- assertThat(skep("status").out()).containsPattern("release .*half_web runs 2");
+    assertThat(skep("status").out()).containsPattern("release .*half_web runs 2");
     assertThat(skep("rollback").err() + serving()).doesNotContain("v2");
 
     up(1, "200").exits(0);

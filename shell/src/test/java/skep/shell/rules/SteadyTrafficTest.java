@@ -126,8 +126,9 @@ final class SteadyTrafficTest {
       up(project, "RUN=exit 3").exits(1);
       assertThat(up(project, "RUN=exit 0").exits(1).out()).contains("instead of serving");
 
-      assertThat(swarm.skep("service rollback bad_web").exits(4).err()).contains("has taken its last change back");
- assertThat(swarm.running("bad_web")).isEqualTo(web);
+      assertThat(swarm.skep("service rollback bad_web").exits(4).err())
+          .contains("has taken its last change back");
+      assertThat(swarm.running("bad_web")).isEqualTo(web);
       assertThat(swarm.running("bad_db")).isEqualTo(db);
       up(project).exits(0);
       assertThat(swarm.running("bad_web")).isEqualTo(web);

@@ -1,19 +1,19 @@
 package skep.shell.rules;
 
-import java.util.Locale;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.cluster.sim.VirtualSwarm;
 import skep.core.deployments.Deployments;
@@ -130,7 +130,8 @@ final class WaysToChangeTest {
       var service = swarm.state().service(swarm.state().serviceIds().get(stack + "_web"));
       assertThat(service.orElseThrow().rollout().isRollback())
           .isEqualTo(expected == DeploymentVerdict.ROLLED_BACK);
-      assertThat(skep("status").out()).containsPattern(version == Version.GOOD ? "release +ok" : "release +FAILING");
+      assertThat(skep("status").out())
+          .containsPattern(version == Version.GOOD ? "release +ok" : "release +FAILING");
       assertThat(skep("releases").out().lines().toList().getLast())
           .startsWith("2 ")
           .contains(expected.wire().replace('-', ' '), "web: ");
@@ -144,11 +145,17 @@ final class WaysToChangeTest {
     project.write("secret", OLD).write("config", OLD);
     project.write("compose.yaml", SHOP.formatted(command, OLD, shape.keys));
     skep("up --start-empty").exits(0);
- }
+  }
 
- private Run skep(String line, String... typed) {
+  private Run skep(String line, String... typed) {
     var environment =
-        Map.of("HOME", "/nowhere", "PWD", project.path().toString(), "EDITOR", "sh " + project.path().resolve("editor"));
+        Map.of(
+            "HOME",
+            "/nowhere",
+            "PWD",
+            project.path().toString(),
+            "EDITOR",
+            "sh " + project.path().resolve("editor"));
     return swarm.skep(environment, line, typed);
   }
 
@@ -176,8 +183,10 @@ final class WaysToChangeTest {
             swarm
                 .client()
                 .post(
-                    "/v1.47/services/%s/update?version=%d".formatted(web, service.version().index()),
-                    ModelJson.write(service.spec()).replace(OLD, command), stack);
+                    "/v1.47/services/%s/update?version=%d"
+                        .formatted(web, service.version().index()),
+                    ModelJson.write(service.spec()).replace(OLD, command),
+                    stack);
         yield skep("stack wait " + stack);
       }
       case SECRET -> skep("secret update --roll %s_run %s".formatted(stack, file));

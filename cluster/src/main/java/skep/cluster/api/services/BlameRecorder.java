@@ -1,8 +1,8 @@
 package skep.cluster.api.services;
 
-import java.util.Set;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -39,17 +39,22 @@ public final class BlameRecorder {
   /// well, so its errors pass for a release's for a moment.
   ///
   /// @param asked the ids of the revisions that the last check would have marked
-  private static void check(EventLoop loop, ManagerAccess manager, BooleanSupplier leads, Set<String> asked) {
+  private static void check(
+      EventLoop loop, ManagerAccess manager, BooleanSupplier leads, Set<String> asked) {
     var state = manager.state();
     var stacks =
         state.services().values().stream()
             .filter(it -> leads.getAsBoolean() && !it.stack().isEmpty())
-            .filter(it -> Revisions.lastStored(state, it).filter(last -> last.createdAt().plus(WATCHED_FOR).isAfter(loop.now())).isPresent())
+            .filter(it ->
+                Revisions.lastStored(state, it)
+                    .filter(last -> last.createdAt().plus(WATCHED_FOR).isAfter(loop.now()))
+                    .isPresent())
             .map(Service::stack)
             .collect(Collectors.toSet());
     var _ =
         record(manager, it -> stacks.contains(it.stack()), asked::contains)
-            .thenAccept(next -> loop.execute(() -> loop.schedule(PERIOD, () -> check(loop, manager, leads, next))));
+            .thenAccept(next ->
+                loop.execute(() -> loop.schedule(PERIOD, () -> check(loop, manager, leads, next))));
   }
 
   /// Checks the service's stack, or else the service alone.
@@ -72,7 +77,8 @@ public final class BlameRecorder {
   ///
   /// @param mayWrite tests the id of a revision
   /// @return the ids of the revisions whose marks are due, written or not
-  private static CompletableFuture<Set<String>> record(ManagerAccess manager, Predicate<Service> isMeant, Predicate<String> mayWrite) {
+  private static CompletableFuture<Set<String>> record(
+      ManagerAccess manager, Predicate<Service> isMeant, Predicate<String> mayWrite) {
     var state = manager.state();
     var now = manager.asOf();
     var services = state.services().values().stream().filter(isMeant).toList();
@@ -91,13 +97,17 @@ public final class BlameRecorder {
           var problems = ProblemList.of(rows, state.nodes().values(), List.of(), reports, now);
           var due = BadReleases.marks(state, services, problems, now);
           var ids = due.stream().map(ClusterObject::id).collect(Collectors.toSet());
-          var marks = List.<ClusterObject>copyOf(due.stream().filter(it -> mayWrite.test(it.id())).toList());
+          var marks =
+              List.<ClusterObject>copyOf(
+                  due.stream().filter(it -> mayWrite.test(it.id())).toList());
           // A request may have changed the services since the reports were asked for.
           return marks.isEmpty() || services.stream().anyMatch(it -> !isCurrent(manager, it))
               ? CompletableFuture.completedFuture(ids)
-              : manager.submit(
-                  "blame-%d-%s".formatted(state.revision(), marks.getFirst().id()),
-                  new ControlRequest.StoreResult(marks)).thenApply(_ -> ids);
+              : manager
+                  .submit(
+                      "blame-%d-%s".formatted(state.revision(), marks.getFirst().id()),
+                      new ControlRequest.StoreResult(marks))
+                  .thenApply(_ -> ids);
         })
         .exceptionally(_ -> Set.of());
   }

@@ -55,8 +55,7 @@ public final class RevisionEndpoints {
             path + "/rollback",
             WorkerAccess.FULL,
             new Answerer.Leader((manager, call) ->
-                ClusterWrites.limited(
-                        manager.preview(call, request(call, isStack)))
+                ClusterWrites.limited(manager.preview(call, request(call, isStack)))
                     .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
         Route.write(
             "POST",

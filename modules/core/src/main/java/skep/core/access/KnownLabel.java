@@ -62,7 +62,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.compose.rollback-order", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.open-parallelism", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.open-failure-action", HARMLESS, SetBy.SKEP),
- new KnownLabel("skep.compose.mem-reservation", HARMLESS, SetBy.SKEP),
+          new KnownLabel("skep.compose.mem-reservation", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.devices-not-on", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.leaves-cluster", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.source", HARMLESS, SetBy.SKEP),

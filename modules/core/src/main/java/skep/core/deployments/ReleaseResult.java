@@ -11,7 +11,6 @@ import skep.core.canary.Canaries;
 import skep.core.canary.CanaryJudge;
 import skep.core.canary.SideCounts;
 import skep.core.canary.Trials;
-import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.store.ClusterState;
 import skep.core.urls.ReleaseDecision;
 import skep.core.urls.ReleaseDecision.Succeeded;

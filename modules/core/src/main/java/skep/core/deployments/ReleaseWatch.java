@@ -252,8 +252,8 @@ public final class ReleaseWatch {
         comparison.filter(it -> it.takesBack() || canary.isPresent()).isPresent()
             && Trials.oldTasks(state, service).stream()
                 .anyMatch(it -> IngressRouter.isServing(state, it)),
- release.crashes(state, service).filter(ReleaseCrashes::returnsWithoutOldTasks).isPresent(),
- comparison.flatMap(Comparison::doubtedUntil));
+        release.crashes(state, service).filter(ReleaseCrashes::returnsWithoutOldTasks).isPresent(),
+        comparison.flatMap(Comparison::doubtedUntil));
   }
 
   /// Whether the service may start only when old tasks of other services have stopped, so that

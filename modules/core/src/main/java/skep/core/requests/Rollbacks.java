@@ -152,7 +152,8 @@ public final class Rollbacks {
       ClusterState state, Service service, String name, List<String> warnings) {
     if (service.previousSpec().isEmpty()) {
       var refusal =
-          ControlException.rpc(Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name));
+          ControlException.rpc(
+              Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name));
       throw service.rules().triesNewVersions() && service.rollout().isRollback()
           ? refusal.withHint("skep has taken its last change back; --to goes further back")
           : refusal;

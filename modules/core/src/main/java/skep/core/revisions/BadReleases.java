@@ -141,8 +141,9 @@ public final class BadReleases {
   private static boolean isBeside(ClusterState state, Problem problem, Service service) {
     return problem.services().stream()
         .limit(1)
-        .anyMatch(name ->
-            Revisions.group(state, service).stream().anyMatch(it -> it.name().equals(name)));
+        .flatMap(name -> state.service(state.serviceIds().getOrDefault(name, "")).stream())
+        .anyMatch(it ->
+            it.equals(service) || (!it.stack().isEmpty() && it.stack().equals(service.stack())));
   }
 
   /// Any service that the release has changed may have broken a route or a port.

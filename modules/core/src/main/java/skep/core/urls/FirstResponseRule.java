@@ -1,8 +1,8 @@
 package skep.core.urls;
 
-import skep.core.urls.ReleaseEvidence.ServiceEvidence;
-import skep.core.urls.ReleaseEvidence.Interference;
 import java.time.Duration;
+import skep.core.urls.ReleaseEvidence.Interference;
+import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
 
 /// The new version must give one good response at the URL in time.
@@ -10,8 +10,8 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
   /// So many good responses in a row show that the old tasks work, and are no lucky ones.
   private static final int OLD_GOOD_RESPONSES = 3;
 
-  /// A new version's timeout is divided by this if the old version works and the new one's failure is
-  /// lasting ([ProbeReply#isLasting]). Such a version is unlikely to be still starting.
+  /// A new version's timeout is divided by this if the old version works and the new one's failure
+  /// is lasting ([ProbeReply#isLasting]). Such a version is unlikely to be still starting.
   static final int ERROR_TIMEOUT_DIVISOR = 6;
 
   void apply() {
@@ -46,8 +46,8 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
     return latest.requests() == OLD_GOOD_RESPONSES && latest.failed() == 0;
   }
 
-  /// Whether the URL worked until the release, nothing else has disturbed it since, and all services
-  /// can return to their previous version. Visitors get the failures until they do.
+  /// Whether the URL worked until the release, nothing else has disturbed it since, and all
+  /// services can return to their previous version. Visitors get the failures until they do.
   private boolean endsOutage() {
     return url.before().hasGoodResponse()
         && url.interference() == Interference.NONE

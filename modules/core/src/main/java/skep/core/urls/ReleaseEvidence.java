@@ -84,7 +84,9 @@ public record ReleaseEvidence(
       CanaryCounts sides,
       long oldWaiting,
       Optional<CanaryProgress> canary,
-      boolean canReturn, boolean returnsLate, Optional<Instant> doubtedUntil) {
+      boolean canReturn,
+      boolean returnsLate,
+      Optional<Instant> doubtedUntil) {
 
     /// The counts that decide. A request that hangs fails later than one that is refused, so the
     /// new version fails only if it would also after the failure of all that the old tasks keep

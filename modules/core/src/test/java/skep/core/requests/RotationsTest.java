@@ -1,9 +1,9 @@
 package skep.core.requests;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.requests.ControlRequest.UpdateFile;

@@ -1,11 +1,9 @@
 package skep.cluster.engine.scripted;
 
-import skep.model.StoredFile.FileReference;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +20,7 @@ import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
 import skep.model.ContainerSpec;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
+import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 
@@ -98,7 +97,9 @@ public final class ScriptedContainer {
   public String secret(String name) {
     return spec().secrets().stream()
         .filter(reference -> reference.file().name().equals(name))
-        .map(this::text).findFirst().orElseThrow();
+        .map(this::text)
+        .findFirst()
+        .orElseThrow();
   }
 
   private String text(FileReference reference) {
