@@ -44,6 +44,7 @@ final class RecordPoller implements AutoCloseable {
   private static final Duration DELIVERED = Duration.ofSeconds(80);
 
   private static final Duration REVISIONS_KEPT = Duration.ofMinutes(10);
+  private static final Duration RUNNING_RELEASE_KEPT = Duration.ofSeconds(2);
   private static final int CHANGES_MAX = 1000;
   private static final int STACKS_MAX = 100;
 
@@ -59,7 +60,12 @@ final class RecordPoller implements AutoCloseable {
   private final ResponseCache<StatsHistory> histories = new ResponseCache<>();
   private final ResponseCache<List<Incident>> incidents = new ResponseCache<>();
   private final ResponseCache<List<HistoryEntry>> changes = new ResponseCache<>();
-  private final ResponseCache<List<RevisionInfo>> revisions = new ResponseCache<>();
+  private final Map<String, Releases> releases = new TreeMap<>();
+
+  /// A stack's last known releases, which stay on the screen until newer ones have been read.
+  ///
+  /// @param version the stack's number in the query for which they were read
+  private record Releases(long version, Instant due, List<RevisionInfo> all) {}
 
   RecordPoller(ApiClient client, Consumer<DashEvent> sink) {
     this.client = client.withTimeout(TIMEOUT);
@@ -95,12 +101,15 @@ final class RecordPoller implements AutoCloseable {
     try {
       while (!Thread.currentThread().isInterrupted()) {
         if (isStale.getAndSet(false)) {
-          List.of(histories, incidents, changes, revisions).forEach(ResponseCache::clear);
+          List.of(histories, incidents, changes).forEach(ResponseCache::clear);
+          releases.replaceAll((_, it) -> new Releases(it.version(), Instant.EPOCH, it.all()));
         }
         var query = wanted;
         sink.accept(new DashEvent.RecordRead(read(query, Instant.now())));
         if (!readRevisions(query)) {
-          var _ = wake.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+          boolean isRunning = releases.values().stream().anyMatch(it -> isRunning(it.all()));
+          var pause = isRunning ? RUNNING_RELEASE_KEPT : INTERVAL;
+          var _ = wake.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
         }
         wake.drainPermits();
       }
@@ -150,38 +159,45 @@ final class RecordPoller implements AutoCloseable {
             () ->
                 orNone(() ->
                     SystemApi.changes("", Optional.of(since), CHANGES_MAX).from(client).entries()));
-    var releases = new TreeMap<String, List<RevisionInfo>>();
-    for (var stack : query.stacks().entrySet()) {
-      revisions.peek(key(stack)).ifPresent(known -> releases.put(stack.getKey(), known));
-    }
-    return new RecordedData(query, found, minute, listed, entries, releases, gap);
+    releases.keySet().retainAll(query.stacks().keySet());
+    var revisions = new TreeMap<String, List<RevisionInfo>>();
+    releases.forEach((stack, known) -> revisions.put(stack, known.all()));
+    return new RecordedData(query, found, minute, listed, entries, revisions, gap);
   }
 
   /// They take a request for each stack, so nothing waits for them. Returns whether any was read.
   private boolean readRevisions(RecordQuery query) {
     boolean isRead = false;
     for (var stack : query.stacks().entrySet().stream().limit(STACKS_MAX).toList()) {
-      if (wanted.equals(query) && !revisions.isFresh(key(stack))) {
+      var known = releases.getOrDefault(stack.getKey(), new Releases(0, Instant.EPOCH, List.of()));
+      boolean isDue = known.version() != stack.getValue() || known.due().isBefore(Instant.now());
+      if (wanted.equals(query) && isDue) {
         var read = orNone(() -> StacksApi.revisions(stack.getKey()).from(client));
-        revisions.put(key(stack), keptFor(read), read);
+        boolean isLost = read.isEmpty() && !known.all().isEmpty();
+        var due = Instant.now().plus(isLost ? INTERVAL : keptFor(read));
+        releases.put(
+            stack.getKey(), new Releases(stack.getValue(), due, isLost ? known.all() : read));
         isRead = true;
       }
     }
     return isRead;
   }
 
-  /// A verdict changes no spec, and so not the key.
+  /// A verdict changes no spec, and so not the stack's number.
   static Duration keptFor(List<RevisionInfo> revisions) {
     if (revisions.isEmpty()) {
       return Duration.ofMinutes(1);
     }
-    var last = revisions.getLast();
-    boolean isOpen = last.deployment().filter(Deployment::isRunning).isPresent();
-    return isOpen || !last.hasSucceeded() ? INTERVAL.dividedBy(2) : REVISIONS_KEPT;
+    if (isRunning(revisions)) {
+      return RUNNING_RELEASE_KEPT;
+    }
+    return revisions.getLast().hasSucceeded() ? REVISIONS_KEPT : INTERVAL.dividedBy(2);
   }
 
-  private static List<?> key(Map.Entry<String, Long> stack) {
-    return List.of(stack.getKey(), stack.getValue());
+  private static boolean isRunning(List<RevisionInfo> revisions) {
+    return revisions.stream()
+        .flatMap(it -> it.deployment().stream())
+        .anyMatch(Deployment::isRunning);
   }
 
   /// Changes and revisions only add marks and names, and some users may read neither.
