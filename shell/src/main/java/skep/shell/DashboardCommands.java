@@ -15,6 +15,7 @@ import skep.common.Exit;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.common.UsersApi;
+import skep.project.env.DeployedProject;
 import skep.shell.command.Command;
 import skep.shell.command.CommandTable;
 import skep.shell.context.DaemonEndpoint;
@@ -228,6 +229,13 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   public int stream(String line, Consumer<List<String>> output) {
     var own = new LineShell(table, behindScreen(), new Behind());
     return DashConsole.stream(console -> own.typed(line, console), terminal.environment(), output);
+  }
+
+  @Override
+  public List<String> receivers(String project, String variable) {
+    var quiet =
+        behindScreen().now().context(DashCommand.silent(terminal), new InterruptiblePacer());
+    return DeployedProject.read(quiet, project).receiversOf(variable);
   }
 
   @Override

@@ -107,6 +107,7 @@ public final class SampleShop {
               List.of(
                   "Returning shop to release 1 (1a2b3c4 \"Add the basket\"), 2h ago:",
                   "  shop_api  image api:2 -> api:1"));
+      case Fetched.Request.Receivers wanted -> Fetched.of(wanted, List.of("api"));
       case Fetched.Request.Rehearse _ -> Fetched.NOTHING;
       case Fetched.Request.Changes changes -> Fetched.of(changes, history());
       case Fetched.Request.Images _ ->

@@ -163,6 +163,12 @@ public record DashRows(
     return services().stream().filter(row -> row.service().stack().equals(name)).toList();
   }
 
+  /// Whether `skep up` has deployed the stack.
+  public boolean isProject(String stack) {
+    return servicesOfStack(stack).stream()
+        .anyMatch(row -> row.service().rules().usesProjectFiles());
+  }
+
   /// What to roll back when a service's last update has caused a problem: its project, unless the
   /// blame rests on the service alone and another one was updated later.
   public Ref toRollBack(ServiceHealth blamed) {

@@ -60,6 +60,17 @@ public record Fetched(
       }
     }
 
+    /// The services that get a variable at once if the project stores it. The response has a line
+    /// for each.
+    ///
+    /// @param services those for which the user sets it; empty for the whole project
+    /// @param typed `NAME` or `NAME=value`
+    record Receivers(String project, List<String> services, String typed) implements Request {
+      public String variable() {
+        return typed.split("=", 2)[0];
+      }
+    }
+
     /// @param isDrain whether the nodes are drained, or fail
     record Rehearse(List<String> nodeIds, boolean isDrain) implements Request {}
   }
@@ -104,6 +115,10 @@ public record Fetched(
 
   public static Fetched of(Request.Printout request, List<String> lines) {
     return answering(request).withLines(lines);
+  }
+
+  public static Fetched of(Request.Receivers request, List<String> services) {
+    return answering(request).withLines(services);
   }
 
   public static Fetched of(Request.Contexts request, List<Context> contexts) {

@@ -524,6 +524,9 @@ public final class Dashboard {
     /// @return its exit code
     int stream(String line, Consumer<List<String>> output);
 
+    /// The services that `env set` would update for this variable of a project.
+    List<String> receivers(String project, String variable);
+
     /// The swarms that this machine knows.
     List<Fetched.Context> contexts();
 

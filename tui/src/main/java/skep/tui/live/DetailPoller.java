@@ -13,6 +13,7 @@ import skep.common.FilesApi;
 import skep.common.ImagesApi;
 import skep.common.StacksApi;
 import skep.common.SystemApi;
+import skep.common.UserError;
 import skep.common.VersionCheck;
 import skep.model.ModelJson;
 import skep.protocol.model.RehearsalReport;
@@ -109,6 +110,8 @@ final class DetailPoller implements AutoCloseable {
           yield Fetched.of(
               wanted, Stream.concat(outcome.err().lines(), outcome.out().lines()).toList());
         }
+        case Fetched.Request.Receivers wanted ->
+            Fetched.of(wanted, commands.receivers(wanted.project(), wanted.variable()));
         case Fetched.Request.Contexts wanted -> Fetched.of(wanted, commands.contexts());
         case Fetched.Request.Rehearse rehearse -> rehearse(rehearse);
         case Fetched.Request.Changes changes -> {
@@ -119,7 +122,7 @@ final class DetailPoller implements AutoCloseable {
       };
     } catch (ApiException e) {
       return Fetched.failed(request, VersionCheck.reason(e));
-    } catch (UnreachableException | IllegalArgumentException e) {
+    } catch (UnreachableException | UserError | IllegalArgumentException e) {
       return Fetched.failed(request, Failures.message(e));
     }
   }

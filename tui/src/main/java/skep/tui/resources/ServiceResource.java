@@ -74,8 +74,7 @@ public final class ServiceResource implements Resource {
                     .startingWith(current(spec -> spec.taskTemplate().containerSpec().image()))),
         rollBackAction(),
         restartAction(),
-        MenuAction.of('v', "set a variable ...", ServiceResource::setVariable)
-            .asking(MenuField.of("NAME=value (not for secrets)")),
+        VariableAction.of('v'),
         MenuAction.of('p', "stop", ServiceResource::stop)
             .when(any(row -> row.desired() > 0 && isReplicated(row)))
             .refusedBy(ServiceResource::refusalOfGlobal),
@@ -291,14 +290,6 @@ public final class ServiceResource implements Resource {
         "update " + chosen.list(),
         ServiceEffects.replace(chosen, "with image " + chosen.typed()),
         chosen.each("service update --detach --image " + ShellWords.quoted(chosen.typed())));
-  }
-
-  private static ProposedAction setVariable(Selection chosen) {
-    require(chosen.typed().matches("[^\\s=]+(=.*)?"), "not a variable; type NAME=value");
-    return plain(
-        "update " + chosen.list(),
-        ServiceEffects.replace(chosen, "with " + chosen.typed()),
-        chosen.each("service update --detach --env-add " + ShellWords.quoted(chosen.typed())));
   }
 
   private static ProposedAction stop(Selection chosen) {

@@ -131,6 +131,21 @@ public record DeployedProject(
     return names;
   }
 
+  /// The services that a new value of the variable updates at once. [VariablePlan] updates none if
+  /// the files use the variable in a place that needs `skep up`.
+  public List<String> receiversOf(String variable) {
+    var uses = parts.stream().flatMap(part -> part.uses(variable).stream());
+    boolean needsUp =
+        parts.stream()
+            .flatMap(part -> part.app().variables().of(variable).stream())
+            .anyMatch(use -> use.effect() == VariableEffect.LAYOUT);
+    return uses.filter(use -> !needsUp && use.effect() == VariableEffect.RUNTIME)
+        .map(VariableUse::service)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /// The services that use a stored variable, for people.
   public SortedSet<String> usersOf(String variable) {
     var users = new TreeSet<String>();
