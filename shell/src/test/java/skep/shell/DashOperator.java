@@ -7,16 +7,21 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.StacksApi;
 import skep.health.problems.SwarmView;
-import skep.model.ModelJson;
 import skep.protocol.RevisionInfo;
 import skep.shell.waits.SystemPacer.InterruptiblePacer;
 import skep.tui.lists.Fetched;
+import skep.tui.lists.RecordedData;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
+import skep.tui.model.TimeKeys;
 import skep.tui.model.Transcript.Question;
 
 /// A person at the dashboard of a virtual swarm. The commands that the keys start really run, and
@@ -38,13 +43,30 @@ final class DashOperator {
   DashDriver refresh() {
     dash.handle(new DashEvent.Ticked(Instant.now())).handle(new DashEvent.SwarmChanged(view.get()));
     dash.polled().flatMap(this::response).map(DashEvent.Polled::new).ifPresent(dash::handle);
-    return dash;
+    var query = TimeKeys.query(dash.model());
+    var releases = new TreeMap<String, List<RevisionInfo>>();
+    query.stacks().keySet().forEach(stack -> releases.put(stack, revisions(stack)));
+    var data =
+        new RecordedData(query, List.of(), Optional.empty(), List.of(), List.of(), releases, "");
+    return dash.handle(new DashEvent.RecordRead(data));
+  }
+
+  /// A stack that was just removed, or that the user may not read, has none.
+  private List<RevisionInfo> revisions(String stack) {
+    try {
+      return StacksApi.revisions(stack).from(swarm.client(1));
+    } catch (ApiException | UnreachableException _) {
+      return List.of();
+    }
   }
 
   private Optional<Fetched> response(Fetched.Request request) {
     if (request instanceof Fetched.Request.Revisions wanted) {
-      var body = swarm.client(1).get("/skep/stacks/%s/revisions".formatted(wanted.stack())).bytes();
-      return Optional.of(Fetched.of(wanted, ModelJson.readList(RevisionInfo.class, body)));
+      return Optional.of(Fetched.of(wanted, revisions(wanted.stack())));
+    }
+    if (request instanceof Fetched.Request.Receivers wanted) {
+      return Optional.of(
+          Fetched.of(wanted, commands().receivers(wanted.project(), wanted.variable())));
     }
     if (request instanceof Fetched.Request.Printout wanted) {
       var outcome = commands().ask(wanted.words());

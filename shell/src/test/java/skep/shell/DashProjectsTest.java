@@ -84,7 +84,7 @@ final class DashProjectsTest {
     dash.type("!b");
 
     assertThat(operator.refresh().screen())
-        .contains("shop_web", "crash", "-> web", "$ skep rollback -p shop")
+        .contains("shop_web", "crash", "-> web", "$ skep rollback --detach -p shop")
         .containsPattern("Returning shop to release 1 \\(\\p{XDigit}{7}\\S* \"Add tax\"\\), ")
         .doesNotContain("WOULD", "revision", "sha256");
     dash.type("n1");
@@ -96,13 +96,13 @@ final class DashProjectsTest {
 
     dash.type("j\n");
     assertThat(operator.refresh().screen())
-        .contains("-> web", "$ skep rollback --to 1 -p shop")
+        .contains("-> web", "$ skep rollback --to 1 --detach -p shop")
         .as("the page behind the dialog")
         .doesNotContain("Releases 0");
     operator.press("y");
 
     assertThat(dash.model().runs().all().getLast().exit()).as(dash.screen()).contains(0);
-    dash.type("\n");
+    operator.awaitScreen("release 3 of shop succeeded");
     operator.awaitScreen("HEALTHY");
     assertThat(dash.screen()).containsPattern(" 3 +yes .*succeeded");
   }
@@ -168,7 +168,9 @@ final class DashProjectsTest {
     operator.press("\nafy");
     assertThat(dash.model().runs().all().getLast().exit()).as(dash.screen()).contains(0);
 
-    assertThat(operator.press("\nasTOKEN\n", "hunter2")).contains("Value of TOKEN");
+    dash.type("\nasTOKEN\n");
+    assertThat(operator.refresh().screen()).contains("These services get it now: shop_web.");
+    assertThat(operator.press("y", "hunter2")).contains("Value of TOKEN");
     assertThat(dash.type("\nav").screen()).doesNotContain("hunter2");
     assertThat(operator.refresh().screen()).containsPattern("TOKEN +web").doesNotContain("hunter2");
 

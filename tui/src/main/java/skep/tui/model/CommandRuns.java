@@ -183,21 +183,27 @@ public final class CommandRuns {
         run.pasteable(), run.status().text(), run.status().style(), lines, true);
   }
 
-  /// The footer's rows: each command that runs or whose result is unread, and then the last
-  /// message. There is at least one.
+  /// The footer's rows: each command that runs or whose result is unread, each running release, and
+  /// then the last message. There is at least one.
   public static List<DashModel.Echo> rows(DashModel model) {
     var rows = new ArrayList<DashModel.Echo>();
     model.runs().pending().forEach(run -> rows.add(echo(run)));
     rows.remove(model.echo());
+    var releases = ReleaseNews.running(model);
+    rows.addAll(releases);
     boolean hasMessage = rows.isEmpty() || !model.echo().text().isEmpty();
     int room = Math.max(2, model.size().height() / ROWS_PER_COMMAND) - (hasMessage ? 1 : 0);
     if (rows.size() > room) {
-      var more = "%d more commands are running or unread".formatted(rows.size() - room + 1);
+      var more =
+          "%d more commands or releases are running or unread".formatted(rows.size() - room + 1);
       rows.subList(room - 1, rows.size()).clear();
       rows.add(DashModel.Echo.NOTHING.saying(more, Style.WARN));
     }
     if (hasMessage) {
-      rows.add(model.echo());
+      // A command that has only begun a release is no success yet.
+      boolean isEarly =
+          !releases.isEmpty() && model.echo().isOfCommand() && model.echo().style() == Style.GOOD;
+      rows.add(isEarly ? model.echo().withStyle(Style.PLAIN) : model.echo());
     }
     return rows;
   }

@@ -18,6 +18,7 @@ import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
 import skep.tui.resources.LocalProjects;
+import skep.tui.resources.VariableAction;
 
 /// Update function of the dashboard: the one place that decides what happens next. Pure.
 public final class DashUpdate {
@@ -91,7 +92,8 @@ public final class DashUpdate {
       case DashEvent.Explained(var about, var lines) -> DashStep.of(explained(model, about, lines));
       case DashEvent.Logged(var fetch, var batch) ->
           DashStep.of(LogUpdate.logged(model, fetch, batch));
-      case DashEvent.RecordRead(var data) -> DashStep.of(TimeKeys.recorded(model, data));
+      case DashEvent.RecordRead(var data) ->
+          ReleaseNews.withVerdict(model.time().data(), TimeKeys.recorded(model, data));
       case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
       case DashEvent.Ran ran -> DashStep.of(CommandRuns.ended(model, ran));
       case DashEvent.Returned lent -> DashStep.of(CommandRuns.returned(model, lent));
@@ -242,6 +244,10 @@ public final class DashUpdate {
 
   /// Drops a late response to an earlier view, and news while the screen is paused.
   private static DashModel polled(DashModel model, Fetched fetched) {
+    if (fetched.request().orElse(null) instanceof Fetched.Request.Receivers asked
+        && fetched.request().equals(request(model))) {
+      return Navigation.take(model, VariableAction.proposal(asked, fetched));
+    }
     boolean isHeld =
         model.held().isPresent() && fetched.request().equals(model.fetched().request());
     return isHeld || !fetched.request().equals(request(model))

@@ -60,7 +60,7 @@ public final class ProjectResource implements Resource {
         MenuAction.of('v', "list its variables", it -> ResourcePage.VARIABLES.of(it.first()))
             .when(isOneProject)
             .refusedOnlyBy(it -> it.dashRows().rights().toChange(it.first())),
-        MenuAction.of('s', "set a variable ...", it -> prompt(it, "env set")).when(isOneProject),
+        VariableAction.of('s').when(isOneProject),
         MenuAction.of('x', "remove a variable ...", it -> prompt(it, "env rm")).when(isOneProject),
         MenuAction.of('d', "show what a deploy would change ...", ProjectResource::diffStack)
             .when(it -> !hasProject(it))
@@ -139,20 +139,14 @@ public final class ProjectResource implements Resource {
         .toList();
   }
 
-  /// Whether `skep up` has deployed the stack.
-  private static boolean isProject(Selection chosen, Ref stack) {
-    return chosen.dashRows().servicesOfStack(stack.id()).stream()
-        .anyMatch(row -> row.service().rules().usesProjectFiles());
-  }
-
   private static boolean hasProject(Selection chosen) {
-    return chosen.targets().stream().anyMatch(ref -> isProject(chosen, ref));
+    return chosen.targets().stream().anyMatch(ref -> chosen.dashRows().isProject(ref.id()));
   }
 
   private static String refusalOfUp(Selection chosen) {
     var known = chosen.projects().upFlags();
     return chosen.targets().stream()
-            .allMatch(it -> isProject(chosen, it) && known.containsKey(it.id()))
+            .allMatch(it -> chosen.dashRows().isProject(it.id()) && known.containsKey(it.id()))
         ? ""
         : "only from its directory";
   }
@@ -166,11 +160,13 @@ public final class ProjectResource implements Resource {
   private static ProposedAction rollBack(Selection chosen) {
     var release = chosen.typed();
     var command = release.isEmpty() ? "rollback" : "rollback --to " + release;
-    return watched(
-            "roll back " + chosen.list() + (release.isEmpty() ? "" : " to release " + release),
-            List.of(),
-            line(chosen, command))
-        .previewing(Printout.of(chosen.list(), command + " --dry-run"));
+    var title = "roll back " + chosen.list() + (release.isEmpty() ? "" : " to release " + release);
+    // The footer follows only the releases of projects.
+    var proposal =
+        hasProject(chosen)
+            ? plain(title, List.of(), List.of(line(chosen, command + " --detach")))
+            : watched(title, List.of(), line(chosen, command));
+    return proposal.previewing(Printout.of(chosen.list(), command + " --dry-run"));
   }
 
   private static ProposedAction restart(Selection chosen) {

@@ -89,12 +89,8 @@ public final class ReleaseResource implements Resource {
   }
 
   private static Cell outcome(RevisionInfo row) {
-    return row.deployment()
-        .map(deployment ->
-            new Cell(
-                row.outcome(),
-                row.turnedOutBad() ? Style.BAD : SharedCells.style(deployment.verdict())))
-        .orElse(Cell.of(""));
+    var style = row.deployment().map(it -> SharedCells.style(it.verdict())).orElse(Style.DIM);
+    return new Cell(row.outcome(), row.turnedOutBad() ? Style.BAD : style);
   }
 
   static Optional<RevisionInfo> find(DashRows rows, String id) {
