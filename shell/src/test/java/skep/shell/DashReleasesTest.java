@@ -135,6 +135,18 @@ final class DashReleasesTest {
   }
 
   @Test
+  void a_change_without_a_trial_is_listed_and_does_not_hide_the_last_verdict() {
+    swarm.skep("service update --image crash shop_web").exits(1);
+    swarm.skep("service scale shop_worker=2").exits(0);
+
+    dash.handle(new DashEvent.Resized(new Size(160, 45))).type("1");
+
+    assertThat(operator.refresh().screen()).containsPattern("shop .* no\\. \\d, .*rolled back");
+    dash.type(":stack\n\n");
+    assertThat(operator.refresh().screen()).containsPattern(" 3 +yes .* applied ");
+  }
+
+  @Test
   void a_stored_value_stays_when_its_release_is_taken_back() {
     assertThat(question("avSTATUS=500")).contains("even if the release fails");
     operator.press("y");

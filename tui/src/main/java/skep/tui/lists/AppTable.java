@@ -262,11 +262,8 @@ public final class AppTable {
     }
     var time = dashRows.time().shown().map(minute -> minute.plusSeconds(60));
     var revisions = dashRows.time().data().revisions().getOrDefault(row.name(), List.of());
-    return revisions.reversed().stream()
-        .filter(revision -> time.filter(revision.createdAt()::isAfter).isEmpty())
-        .findFirst()
-        .map(revision -> release(revision, revisions))
-        .orElse(NONE);
+    var made = revisions.stream().filter(it -> time.filter(it.createdAt()::isAfter).isEmpty()).toList();
+    return made.isEmpty() ? NONE : release(RevisionInfo.lastJudged(made), revisions);
   }
 
   /// A release that has not succeeded has its verdict in place of its age, and the name of the

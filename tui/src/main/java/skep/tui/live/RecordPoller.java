@@ -191,7 +191,7 @@ final class RecordPoller implements AutoCloseable {
     if (isRunning(revisions)) {
       return RUNNING_RELEASE_KEPT;
     }
-    return revisions.getLast().hasSucceeded() ? REVISIONS_KEPT : INTERVAL.dividedBy(2);
+    return RevisionInfo.lastJudged(revisions).hasSucceeded() ? REVISIONS_KEPT : INTERVAL.dividedBy(2);
   }
 
   private static boolean isRunning(List<RevisionInfo> revisions) {

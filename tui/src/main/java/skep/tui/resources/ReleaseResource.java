@@ -48,7 +48,7 @@ public final class ReleaseResource implements Resource {
             Column.text("WHEN", 7, 1, row -> Cell.dim(rows.relative(row.createdAt()))),
             Column.text("COMMIT", 6, 0, row -> Cell.of(text.apply(row).commit())),
             Column.text("AUTHOR", 6, 2, row -> Cell.of(text.apply(row).author())),
-            Column.text("OUTCOME", 7, 0, ReleaseResource::outcome),
+            Column.text("OUTCOME", 7, 0, row -> outcome(row.asListed())),
             Column.wide("SUMMARY", 20, 0, row -> summary(row, text.apply(row))));
     var refusal = rows.rights().toRead(stack);
     var table =
@@ -90,7 +90,8 @@ public final class ReleaseResource implements Resource {
 
   private static Cell outcome(RevisionInfo row) {
     var style = row.deployment().map(it -> SharedCells.style(it.verdict())).orElse(Style.DIM);
-    return new Cell(row.outcome(), row.turnedOutBad() ? Style.BAD : style);
+    boolean isBlamed = row.turnedOutBad() || row.blamedWith() != 0;
+    return new Cell(row.outcome(), isBlamed ? Style.BAD : style);
   }
 
   static Optional<RevisionInfo> find(DashRows rows, String id) {
