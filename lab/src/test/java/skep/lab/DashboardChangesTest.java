@@ -98,10 +98,10 @@ final class DashboardChangesTest {
     screen.shows("shop .* no\\. \\d+, .*rolled back");
     awaitVisitors("good old 200");
 
-    screen.press("3");
+    screen.resize(80, 24).press("3");
     setVariable("MODE=broken", "These services get it now: shop_web");
     screen.shows("release \\d+ of shop is running: shop_web");
-    screen.shows(LONG, "release \\d+ of shop rolled back after \\S+: .*500");
+    screen.shows(LONG, "(?s)release \\d+ of shop rolled back after \\S+: .*500");
     awaitVisitors("good old 200");
 
     assertThat(visitors.stop()).isSubsetOf("good old 200", "good old 500");
