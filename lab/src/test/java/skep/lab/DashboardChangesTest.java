@@ -54,6 +54,9 @@ final class DashboardChangesTest {
   private static final String VISIT =
       "curl -s -m 20 -w ' %{http_code}\\n' -H 'Host: shop.test' localhost/";
 
+  /// The dashboard wraps the reason over several rows.
+  private static final String TAKEN_BACK = "(?s)release \\d+ of shop rolled back after .*\\b500\\b";
+
   private ProjectOnHost project;
   private ShellLoop visitors;
   private Screen screen;
@@ -94,14 +97,14 @@ final class DashboardChangesTest {
   void a_bad_value_is_taken_back_whether_the_service_or_the_project_gets_it() {
     setVariable("BROKEN=1", "set BROKEN only for shop_web");
     screen.shows("release 2 of shop is running: shop_web").press("1");
-    screen.shows(LONG, "release \\d+ of shop rolled back after \\S+: .*500");
+    screen.shows(LONG, TAKEN_BACK);
     screen.shows("shop .* no\\. \\d+, .*rolled back");
     awaitVisitors("good old 200");
 
     screen.resize(80, 24).press("3");
     setVariable("MODE=broken", "These services get it now: shop_web");
     screen.shows("release \\d+ of shop is running: shop_web");
-    screen.shows(LONG, "(?s)release \\d+ of shop rolled back after \\S+: .*500");
+    screen.shows(LONG, TAKEN_BACK);
     awaitVisitors("good old 200");
 
     assertThat(visitors.stop()).isSubsetOf("good old 200", "good old 500");
