@@ -26,7 +26,7 @@ final class DashboardChangesTest {
       """
       services:
         web:
-          image: IMAGE
+          image: IMAGE:${TAG:-1}
           init: true
           entrypoint: [sh, -c]
           command:
@@ -112,7 +112,8 @@ final class DashboardChangesTest {
 
   @Test
   void a_rollback_passes_over_a_leak_that_has_got_a_higher_limit() {
-    project.run("VERSION=leak skep up").ok();
+    // Without a new image, skep would blame the limit and not the release.
+    project.run("VERSION=leak TAG=2 skep up").ok();
     Await.within(
         LONG,
         "the release is blamed",
