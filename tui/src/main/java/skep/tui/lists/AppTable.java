@@ -262,7 +262,8 @@ public final class AppTable {
     }
     var time = dashRows.time().shown().map(minute -> minute.plusSeconds(60));
     var revisions = dashRows.time().data().revisions().getOrDefault(row.name(), List.of());
-    var made = revisions.stream().filter(it -> time.filter(it.createdAt()::isAfter).isEmpty()).toList();
+    var made =
+        revisions.stream().filter(it -> time.filter(it.createdAt()::isAfter).isEmpty()).toList();
     return made.isEmpty() ? NONE : release(RevisionInfo.lastJudged(made), revisions);
   }
 

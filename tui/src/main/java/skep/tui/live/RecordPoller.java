@@ -191,7 +191,9 @@ final class RecordPoller implements AutoCloseable {
     if (isRunning(revisions)) {
       return RUNNING_RELEASE_KEPT;
     }
-    return RevisionInfo.lastJudged(revisions).hasSucceeded() ? REVISIONS_KEPT : INTERVAL.dividedBy(2);
+    return RevisionInfo.lastJudged(revisions).hasSucceeded()
+        ? REVISIONS_KEPT
+        : INTERVAL.dividedBy(2);
   }
 
   private static boolean isRunning(List<RevisionInfo> revisions) {
