@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param judgedAt when its rollout ended; absent while that runs
 /// @param services names of the services that differ from the good release
 /// @param unproven those of them whose rollout has not succeeded
+/// @param newImages those of them that have another image
 /// @param inheriting those of them that have an image or a value of an earlier, blamed release
 /// @param brokenUrls those that responded well to the leader before the release, have failed its
 ///   check, and still fail: `https://shop.example`, `port 8080`
@@ -26,12 +27,14 @@ public record SuspectRelease(
     @Json.Property("JudgedAt") Optional<Instant> judgedAt,
     @Json.Property("Services") List<String> services,
     @Json.Property("Unproven") List<String> unproven,
+    @Json.Property("NewImages") List<String> newImages,
     @Json.Property("Inheriting") List<String> inheriting,
     @Json.Property("BrokenUrls") List<String> brokenUrls) {
   public SuspectRelease {
     judgedAt = Fields.option(judgedAt);
     services = Fields.list(services);
     unproven = Fields.list(unproven);
+    newImages = Fields.list(newImages);
     inheriting = Fields.list(inheriting);
     brokenUrls = Fields.list(brokenUrls);
   }

@@ -16,8 +16,8 @@ public final class UpdateBlame {
 
   /// Whether the trouble is of a kind that the last update can have caused.
   ///
-  /// @param hasBlamedCode whether an earlier release with its image or a value has failed
-  public static boolean fitsUpdate(ServiceHealth health, boolean hasBlamedCode) {
+  /// @param hasSuspectCode whether its release has brought a new image, or has inherited blame
+  public static boolean fitsUpdate(ServiceHealth health, boolean hasSuspectCode) {
     var service = health.service();
     // A scheduled job runs long after its update, or was updated to fix the failed run.
     if (service.schedule().isPresent()
@@ -32,7 +32,7 @@ public final class UpdateBlame {
     }
     // After a kill for memory, the limit is the likelier cause.
     return health.trouble().filter(row -> OomText.isFatal(row.task())).isEmpty()
-        || hasBlamedCode
+        || hasSuspectCode
         || changesImage(service);
   }
 

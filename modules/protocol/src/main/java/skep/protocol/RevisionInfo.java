@@ -132,19 +132,20 @@ public record RevisionInfo(
     }
     var tried = takenBack().map(RevisionSource::shortCommit).orElse("");
     var rollback = rollbackText();
-    if (!rollback.isEmpty() && !List.of("", source.shortCommit()).contains(tried)) {
-      rollback = "%s failed; %s".formatted(tried, rollback);
+    if (!List.of("", source.shortCommit()).contains(tried)) {
+      rollback = tried + " failed" + (rollback.isEmpty() ? "" : "; " + rollback);
     }
     return rollback.isEmpty() || text.isEmpty()
         ? rollback + text
         : rollback + (isAttempt ? "; " : ": ") + text;
   }
 
-  /// What the swarm has taken back by itself. Empty once a later deployment has judged the restored
-  /// version again, because that deployment's commit has not failed.
+  /// What the swarm has taken back by itself. Outside [lists][#asListed], it is empty once a later
+  /// deployment has judged the restored version again.
   public Optional<RevisionSource> takenBack() {
     return deployment
-        .filter(it -> source.isRollback() && it.cause() != DeploymentCause.ROLLBACK)
+        .filter(it -> source.isRollback() || it.verdict() == DeploymentVerdict.ROLLED_BACK)
+        .filter(it -> it.cause() != DeploymentCause.ROLLBACK)
         .filter(it -> it.changesServices() && it.isOriginal())
         .filter(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
         .map(Deployment::source);

@@ -33,6 +33,7 @@ final class CommandReleasesTest {
           labels: {skep.route.shop.test: 80/http, skep.route.admin.test: 80/http}
           deploy:
             restart_policy: {delay: 1ms}
+            resources: {limits: {memory: 100M}}
             %s
         worker: {<<: *base}
       secrets: {key: {file: ./key}}
@@ -82,7 +83,7 @@ final class CommandReleasesTest {
     swarm.pass(Duration.ofMinutes(minutes));
     for (int i = 0; i < 2; i++) {
       var container = swarm.container("shop_web");
-      container.run("exit 137");
+      swarm.engine(1).killForMemory(container);
       swarm.awaitContainer("shop_web", List.of(container));
     }
   }
@@ -120,6 +121,7 @@ final class CommandReleasesTest {
     skep("rollback").exits(0);
 
     assertThat(image()).isEqualTo("v1");
+    assertThat(row(2)).contains("turned out bad");
   }
 
   @Test

@@ -84,7 +84,8 @@ final class VerdictsTest {
       swarm.transferLeadership(2);
       starting.run("healthy");
 
-      assertThat(up.join().exits(1).err()).contains("http://shop.test does not work");
+      assertThat(up.join().exits(1).out())
+          .contains("rolled back", "http://shop.test does not work");
     }
   }
 

@@ -35,25 +35,21 @@ public final class ReleaseResource implements Resource {
 
   public static Table<RevisionInfo> of(DashRows rows, Ref stack) {
     var fetched = rows.fetched().to(new Fetched.Request.Revisions(stack.id()));
-    Function<RevisionInfo, ReleaseText> text =
-        row -> ReleaseText.of(row, fetched.revisions(), rows.now());
+    var all = fetched.revisions().stream().map(RevisionInfo::asListed).toList();
+    Function<RevisionInfo, ReleaseText> text = row -> ReleaseText.of(row, all, rows.now());
     List<Column<RevisionInfo>> columns =
         List.of(
             Column.number("NO", 2, 0, row -> Cell.of(id(row)), row -> (double) row.number()),
             Column.text(
-                "RUNS",
-                4,
-                0,
-                row -> runs(row, fetched.revisions(), rows.servicesOfStack(stack.id()).size())),
+                "RUNS", 4, 0, row -> runs(row, all, rows.servicesOfStack(stack.id()).size())),
             Column.text("WHEN", 7, 1, row -> Cell.dim(rows.relative(row.createdAt()))),
             Column.text("COMMIT", 6, 0, row -> Cell.of(text.apply(row).commit())),
             Column.text("AUTHOR", 6, 2, row -> Cell.of(text.apply(row).author())),
-            Column.text("OUTCOME", 7, 0, row -> outcome(row.asListed())),
+            Column.text("OUTCOME", 7, 0, ReleaseResource::outcome),
             Column.wide("SUMMARY", 20, 0, row -> summary(row, text.apply(row))));
     var refusal = rows.rights().toRead(stack);
     var table =
-        Table.of(
-                columns, fetched.revisions().reversed(), row -> new Ref(Ref.Kind.REVISION, id(row)))
+        Table.of(columns, all.reversed(), row -> new Ref(Ref.Kind.REVISION, id(row)))
             .whenEmpty(refusal.isEmpty() ? fetched.gap() : refusal);
     return table.size() == 0 ? table : table.withFootnote(fetched.gap());
   }
@@ -116,7 +112,7 @@ public final class ReleaseResource implements Resource {
 
   @Override
   public void describe(DashRows dashRows, Ref ref, Describe text) {
-    find(dashRows, ref.id()).ifPresent(it -> describe(it, text));
+    find(dashRows, ref.id()).ifPresent(it -> describe(it.asListed(), text));
   }
 
   private static void describe(RevisionInfo revision, Describe text) {

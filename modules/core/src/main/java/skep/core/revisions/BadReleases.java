@@ -86,6 +86,13 @@ public final class BadReleases {
                 .toList(),
             changed.stream()
                 .filter(last ->
+                    history.at(Revisions.stored(state, last.serviceId()), good).stream()
+                        .anyMatch(old ->
+                            !Revisions.image(old.spec()).equals(Revisions.image(last.spec()))))
+                .map(ServiceRevision::name)
+                .toList(),
+            changed.stream()
+                .filter(last ->
                     last.isBlamed()
                         && last.blame().filter(it -> it.release() < numbers.getLast()).isPresent())
                 .map(ServiceRevision::name)

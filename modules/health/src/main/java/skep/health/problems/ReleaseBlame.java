@@ -111,7 +111,8 @@ record ReleaseBlame(
     var own = List.of(row.name());
     var unproven = service.rollout().isPaused() ? own : List.<String>of();
     return Optional.of(
-        new SuspectRelease("", "", since, since, end, own, unproven, List.of(), List.of()));
+        new SuspectRelease(
+            "", "", since, since, end, own, unproven, List.of(), List.of(), List.of()));
   }
 
   private boolean isBlamed(SuspectRelease release, Problem problem, ServiceHealth row) {
@@ -195,7 +196,8 @@ record ReleaseBlame(
         && HalfWrittenNetworks.rejected(row).isEmpty()
         && !(needsSamePorts
             && (ServiceRemedies.lacksPort(row) || ServiceRemedies.isPausedByPort(row)))
-        && (isBlocked || UpdateBlame.fitsUpdate(row, inherits))
+        && (isBlocked
+            || UpdateBlame.fitsUpdate(row, inherits || release.newImages().contains(row.name())))
         && (release.unproven().contains(row.name()) || inherits || isOnProbation(release, time))
         && row.tasks().stream()
             .filter(task -> task.isFailed() && !task.isInterrupted())
