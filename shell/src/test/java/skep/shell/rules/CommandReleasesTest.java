@@ -138,8 +138,8 @@ final class CommandReleasesTest {
   void the_blame_outlasts_the_problem() throws IOException {
     deploy(1, 2);
     failAfter(0);
-    swarm.pass(Duration.ofMinutes(5));
-    skep("status").exits(10);
+    swarm.pass(Duration.ofHours(2));
+    assertThat(skep("status").out()).doesNotContain("skep rollback");
     deploy(3);
 
     skep("rollback").exits(0);
