@@ -115,7 +115,7 @@ final class ProjectNewsTest {
       up(swarm, "exit 3", 1);
       assertThat(heard(swarm, news))
           .containsExactly(
-              "release 3 of shop failed: shop_web: shop_web.1 failed: non-zero exit (3)");
+              "release 3 of shop was rolled back: shop_web: shop_web.1 failed: non-zero exit (3)");
 
       swarm.skep("env set -p shop LEVEL=secret MODE=secret").exits(0);
       var names = Names.NONE.withStored(wanted -> wanted.read(swarm.client()));

@@ -172,7 +172,7 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     // results under the new spec version after a restart.
     var copied = Trials.withResults(rollout, before, after);
     var moved = Rollouts.followed(copied, before.service(rollout.id()), service);
-    var followed = Trials.withResults(moved, before, after);
+    var followed = Trials.withResults(withTaskError(moved), before, after);
     var crashes = ReleaseCrashes.of(after, deployment, followed);
     if (!dirty.services().contains(rollout.id())) {
       return followed;
@@ -202,6 +202,23 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     next = next.withDeadline(judge.startDeadline(next));
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
     return next;
+  }
+
+  /// Replaces the task's id in Docker's reason for an automatic rollback by the task's error.
+  /// Docker's commands keep Docker's words.
+  private ServiceRollout withTaskError(ServiceRollout rollout) {
+    var id = rollout.reason().substring(rollout.reason().lastIndexOf(' ') + 1);
+    return after
+        .task(id)
+        .filter(it -> rollout.phase() == RolloutPhase.ROLLING_BACK && rollout.prior().isPresent())
+        .filter(it -> !it.status().err().isEmpty())
+        .flatMap(task -> {
+          var error = task.status().err().replaceFirst("^task: ", "");
+          var reason = "%s: %s failed: %s".formatted(StatusTexts.ROLLED_BACK, task.name(), error);
+          return before.service(rollout.id()).map(failed -> masked(reason, failed));
+        })
+        .map(rollout::withReason)
+        .orElse(rollout);
   }
 
   /// Corrects the result of [RolloutJudge] for tasks that have crashed during the deployment.
