@@ -54,7 +54,7 @@ final class ReleaseOracle {
   /// Images that fail their visitors, and that were only to be tried beside good tasks.
   private final Set<String> doomed = new TreeSet<>();
 
-  /// Images of deployments that have succeeded, or that a user has given to a single service.
+  /// Images of deployments that have succeeded.
   private final Set<String> released = new TreeSet<>();
 
   /// What each deployment gave its services, by its id and the service's.
@@ -92,9 +92,6 @@ final class ReleaseOracle {
       }
       if (command.asksForVersions()) {
         doomed.remove(image.get());
-      }
-      if (command.kind == Kind.SERVICE_ROLLBACK || command.kind == Kind.SERVICE_UPDATE) {
-        released.add(image.get());
       }
       boolean isChanged = !image.equals(service(before, name).map(it -> code(it).image()));
       if (command.kind == Kind.STACK_ROLLBACK && !command.has("--to") && isChanged) {

@@ -20,6 +20,9 @@ import skep.model.TaskSpec;
 final class SimContainers {
   private static final Duration SLOW_STOP = Duration.ofMinutes(6);
 
+  /// How long a version of [Quality#CRASHES_LATER] works. A trial usually ends much sooner.
+  static final Duration GOOD_TIME = Duration.ofSeconds(50);
+
   private final SimScheduler world;
   private final SimProject project;
   private final UserScript script;
@@ -28,14 +31,19 @@ final class SimContainers {
   private final Map<String, Container> byTask = new TreeMap<>();
 
   /// What tells one version of a service from another. Restarts and replicas do not.
-  record Code(String image, List<String> environment) {
+  ///
+  /// @param memory the limit in bytes; 0 for none
+  record Code(String image, List<String> environment, long memory) {
     static Code of(TaskSpec spec) {
-      return new Code(spec.containerSpec().image(), spec.containerSpec().env());
+      var container = spec.containerSpec();
+      return new Code(container.image(), container.env(), spec.resources().limits().memoryBytes());
     }
 
     @Override
     public String toString() {
-      return environment.isEmpty() ? image : image + " " + environment;
+      return image
+          + (environment.isEmpty() ? "" : " " + environment)
+          + (memory == 0 ? "" : " " + (memory >> 20) + "M");
     }
   }
 
@@ -54,6 +62,7 @@ final class SimContainers {
     final Code code;
     final Instant createdAt;
     boolean hasStarted;
+    Instant startedAt = Instant.MAX;
     boolean wasHealthy;
     boolean hasCompleted;
     Optional<Instant> signalledAt = Optional.empty();
@@ -156,6 +165,7 @@ final class SimContainers {
       script.detail(container + " starts");
       listener.starts(container);
       container.hasStarted = true;
+      container.startedAt = world.now();
       var quality = project.quality(container.code.image());
       if (container.service.equals(SimProject.MIGRATE)) {
         after(1_000, 20_000, container, () -> host.engine.end(id, quality == Quality.GOOD ? 0 : 1));
@@ -165,10 +175,26 @@ final class SimContainers {
       switch (quality) {
         case GOOD, FAILS_REQUESTS, FAILS_VISITORS ->
             after(500, 4_000, container, () -> becomeHealthy(id));
+        case CRASHES_LATER -> {
+          after(500, 4_000, container, () -> becomeHealthy(id));
+          if (container.code.memory() < SimProject.AMPLE_MEMORY) {
+            int life = (int) Math.max(10_000, goodTimeLeft(container).toMillis());
+            after(life, life + 3_000, container, () -> host.engine.end(id, 1));
+          }
+        }
         case CRASHES -> after(200, 3_000, container, () -> host.engine.end(id, 1));
         case NEVER_HEALTHY ->
             after(6_000, 7_000, container, () -> host.engine.setHealth(id, Health.UNHEALTHY));
       }
+    }
+
+    private Duration goodTimeLeft(Container container) {
+      var first =
+          of(container.service)
+              .filter(it -> it.code.equals(container.code))
+              .map(it -> it.startedAt)
+              .min(Instant::compareTo);
+      return Duration.between(world.now(), first.orElseThrow().plus(GOOD_TIME));
     }
 
     private void becomeHealthy(String id) {

@@ -13,6 +13,7 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.FakeNode;
 import skep.cluster.api.server.Endpoints;
 import skep.cluster.api.server.SwarmApi;
+import skep.cluster.api.services.BlameRecorder;
 import skep.cluster.manager.StoreException;
 import skep.cluster.manager.jobs.UrlChecker;
 import skep.core.store.ClusterState;
@@ -25,6 +26,7 @@ final class SimDaemons implements Entrances {
   private final Map<String, Daemon> daemons = new TreeMap<>();
   private final UrlChecker.UrlClient tasks;
   private int requests;
+  private boolean recordsBlame;
   private Instant writingUntil = Instant.MIN;
 
   /// @param tasks gets the requests of the leader that reach a task
@@ -43,6 +45,19 @@ final class SimDaemons implements Entrances {
       before.node.manager = Optional.of(daemon);
     }
     daemon.checkUrls(tasks, () -> String.valueOf(++requests));
+    if (recordsBlame) {
+      daemon.recordBlame();
+    }
+  }
+
+  /// Lets the leaders store regularly what they blame. That slows a simulation, so it is optional.
+  void recordBlame() {
+    recordsBlame = true;
+    daemons.values().forEach(Daemon::recordBlame);
+  }
+
+  Optional<Daemon> leader() {
+    return cluster.group().leader().map(daemons::get).filter(Daemon::leads);
   }
 
   /// The managers that accept requests. One that replays its log does not listen yet.
@@ -88,6 +103,14 @@ final class SimDaemons implements Entrances {
       super(world, cluster, manager);
       node.manager = Optional.of(this);
       this.api = Endpoints.alone(node, world::now);
+    }
+
+    private boolean leads() {
+      return isAlive() && manager.leader().isReady();
+    }
+
+    private void recordBlame() {
+      BlameRecorder.start(manager.loop(), this, this::leads);
     }
 
     @Override

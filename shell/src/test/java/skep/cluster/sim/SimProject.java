@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -23,6 +24,9 @@ final class SimProject {
   static final String API = "api";
   static final String WEB = "web";
   static final List<String> SERVICES = List.of(DB, MIGRATE, API, WEB);
+
+  /// A memory limit in bytes.
+  static final long AMPLE_MEMORY = 1L << 30;
 
   private static final Map<String, List<String>> DEPENDENCIES =
       Map.of(
@@ -42,7 +46,11 @@ final class SimProject {
   private final Random random;
   private final List<Release> releases = new ArrayList<>();
   private final Map<String, Quality> qualities = new TreeMap<>();
-  private final boolean apiRollsBack;
+  private final List<String> givenImages = new ArrayList<>();
+
+  /// The `failure_action` of the services that name one.
+  private final Map<String, String> failureActions = new TreeMap<>();
+
   private final boolean isWebSlowToStop;
   private final boolean hasRoute;
   private final int apiReplicas;
@@ -53,6 +61,8 @@ final class SimProject {
     GOOD,
     CRASHES,
     NEVER_HEALTHY,
+    /// Passes its trial, and then crashes again and again, unless it has [#AMPLE_MEMORY].
+    CRASHES_LATER,
     /// Is healthy, and fails half of its requests.
     FAILS_REQUESTS,
     /// The same, except for the requests for its URL, which only visitors' requests reveal.
@@ -71,11 +81,17 @@ final class SimProject {
   }
 
   /// @param hasRoute whether web has one
-  SimProject(Path root, Random random, boolean hasRoute) {
+  /// @param pauses whether failed updates of web, and perhaps of api, are to pause
+  SimProject(Path root, Random random, boolean hasRoute, boolean pauses) {
     this.hasRoute = hasRoute;
     this.root = root;
     this.random = random;
-    apiRollsBack = random.nextBoolean();
+    if (pauses) {
+      List.of(API, WEB).forEach(service -> failureActions.put(service, "pause"));
+    }
+    if (random.nextBoolean()) {
+      failureActions.put(API, "rollback");
+    }
     isWebSlowToStop = random.nextInt(3) == 0;
     apiReplicas = 1 + random.nextInt(2);
     webReplicas = 1 + random.nextInt(2);
@@ -115,6 +131,19 @@ final class SimProject {
   /// By the manual's table of update orders.
   boolean startsFirst(String service, long replicas) {
     return service.equals(WEB) || (service.equals(API) && replicas > 1);
+  }
+
+  /// Whether a failed version of the service is to be taken back.
+  boolean takesBack(String service) {
+    return List.of(API, WEB).contains(service) && !"pause".equals(failureActions.get(service));
+  }
+
+  /// A new image that is in no release, for a command to give to the service.
+  String imageByCommand(String service, Quality quality) {
+    var image = service + ":" + (101 + givenImages.size());
+    givenImages.add(image);
+    qualities.put(image, quality);
+    return image;
   }
 
   List<Release> releases() {
@@ -222,12 +251,13 @@ final class SimProject {
   }
 
   private String deploy(String service) {
+    var action = Optional.ofNullable(failureActions.get(service)).map("failure_action: "::concat);
     return switch (service) {
       case API ->
-          ", replicas: "
-              + apiReplicas
-              + (apiRollsBack ? ", update_config: {failure_action: rollback}" : "");
-      case WEB -> ", replicas: " + webReplicas + ", update_config: {order: start-first}";
+          ", replicas: " + apiReplicas + action.map(", update_config: {%s}"::formatted).orElse("");
+      case WEB ->
+          ", replicas: %d, update_config: {order: start-first%s}"
+              .formatted(webReplicas, action.map(", "::concat).orElse(""));
       default -> "";
     };
   }
@@ -236,12 +266,12 @@ final class SimProject {
   String describe() {
     var text =
         new StringBuilder(
-            "# api: %d replicas%s; web: %d replicas%s; LEVEL is used by %s\n"
+            "# api: %d replicas; web: %d replicas%s; failure_action: %s; LEVEL is used by %s\n"
                 .formatted(
                     apiReplicas,
-                    apiRollsBack ? ", failure_action: rollback" : "",
                     webReplicas,
                     (isWebSlowToStop ? ", slow to stop" : "") + (hasRoute ? ", with a route" : ""),
+                    failureActions,
                     usersOfVariable));
     for (var release : releases) {
       text.append("# r").append(release.number()).append(':');
@@ -252,6 +282,7 @@ final class SimProject {
       }
       text.append('\n');
     }
+    givenImages.forEach(image -> text.append("# %s (%s)\n".formatted(image, quality(image))));
     return text.toString();
   }
 }

@@ -122,6 +122,11 @@ final class UserCommand {
     };
   }
 
+  /// Whether it ends after its write.
+  boolean isDetached() {
+    return has("--detach");
+  }
+
   boolean awaitsHealth() {
     return !has("-d") || has("--wait");
   }

@@ -24,6 +24,7 @@ import skep.core.store.ClusterState;
 import skep.core.store.StoreAction;
 import skep.model.Canary;
 import skep.model.CanaryProgress.CanaryOutcome;
+import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -67,6 +68,8 @@ final class UserInvariants implements SimContainers.Listener {
 
   final Set<String> removed = new TreeSet<>();
   final ReleaseOracle releases;
+  final CommandOracle changes;
+  final BlameOracle blame;
 
   /// Whether `stack deploy` has replaced the rules of `up`, which most checks assume.
   private boolean hasSwarmRules;
@@ -111,6 +114,14 @@ final class UserInvariants implements SimContainers.Listener {
     VERDICT,
     /// A plain rollback goes to versions that have succeeded.
     ROLLBACK,
+    /// A plain rollback of the project or of a service goes to no version that was blamed.
+    BLAME,
+    /// Each write that gives a service another version begins a deployment of that version.
+    JUDGED,
+    /// An undisturbed new image by command gets the verdict and the take-back that it deserves.
+    COMMAND,
+    /// A change that replaces no task begins no deployment, and ends none.
+    SMALL_CHANGE,
     /// Only commands that name a number of replicas change it.
     REPLICAS,
     /// The database does not return to an older version by itself.
@@ -138,6 +149,8 @@ final class UserInvariants implements SimContainers.Listener {
     this.script = script;
     this.checks = checks;
     this.releases = new ReleaseOracle(world, cluster, project, containers, this, script);
+    this.changes = new CommandOracle(world, project, containers, this, script);
+    this.blame = new BlameOracle(world, project, containers, this, script);
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency.
@@ -187,6 +200,8 @@ final class UserInvariants implements SimContainers.Listener {
       }
       committed(before, after, batch);
       releases.committed(before, after, batch, writer);
+      changes.committed(before, after, batch, writer);
+      blame.committed(before, after, batch, writer);
     }
   }
 
@@ -194,10 +209,16 @@ final class UserInvariants implements SimContainers.Listener {
     for (var action : batch.actions()) {
       if (action instanceof StoreAction.Put(Service service)) {
         script.detail(describe(service));
+        if (service.rollout().isPaused() && !service.name().equals(SimProject.fullName(DB))) {
+          script.saw(Situation.UPDATE_PAUSED);
+        }
         if (batch.outcomes().isEmpty()
             && before.service(service.id()).filter(old -> !isSame(old, service)).isPresent()) {
           script.saw(Situation.AUTOMATIC_ROLLBACK);
         }
+      }
+      if (action instanceof StoreAction.Put(Deployment it) && !it.isRunning()) {
+        script.detail("release %d: %s %s".formatted(it.revision(), it.outcome(), it.reason()));
       }
       if (action instanceof StoreAction.Put(Canary canary)) {
         script.detail(canary.progress().text());
@@ -298,7 +319,8 @@ final class UserInvariants implements SimContainers.Listener {
     }
     for (var other : running) {
       if (!other.equals(command)) {
-        other.isDisturbed |= !changed.isEmpty() || command.kind.deploys();
+        boolean isHarmless = other.hasWritten() && CommandOracle.isSmall(command, before, after);
+        other.isDisturbed |= !changed.isEmpty() || (command.kind.deploys() && !isHarmless);
         changed.forEach(name -> noteReplacement(other, command, name, after));
       }
     }
@@ -349,9 +371,9 @@ final class UserInvariants implements SimContainers.Listener {
       var code = code(service.get());
       boolean isChanged = service(before, name).filter(it -> isSame(it, service.get())).isEmpty();
       if (command.kind == Kind.UP) {
-        code = new Code(command.release.image(name), code.environment());
+        code = new Code(command.release.image(name), code.environment(), code.memory());
         permits.add(new Permit(code.image(), awaited(command, name, after)));
-      } else if (command.asksForVersions() && command.names(name)) {
+      } else if ((command.asksForVersions() || command.has("--image")) && command.names(name)) {
         permits.add(new Permit(code.image(), new TreeMap<>()));
       }
       if ((isChanged || command.kind == Kind.UP) && replicas(service.get()) > 0) {
@@ -459,7 +481,8 @@ final class UserInvariants implements SimContainers.Listener {
     if (command.kind == Kind.UP) {
       upEnded(command, exit);
     }
-    if (exit == 0) {
+    changes.ended(command, exit);
+    if (exit == 0 && !command.isDetached()) {
       notRun(command)
           .ifPresent(code -> fail(Check.RAN, "%s exits with 0, but %s never ran", command, code));
       command.replacement.ifPresent(

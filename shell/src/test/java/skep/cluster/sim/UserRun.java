@@ -1,12 +1,16 @@
 package skep.cluster.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static skep.cluster.sim.SimContainers.GOOD_TIME;
 import static skep.cluster.sim.SimProject.API;
 import static skep.cluster.sim.SimProject.DB;
 import static skep.cluster.sim.SimProject.MIGRATE;
+import static skep.cluster.sim.SimProject.Quality.CRASHES;
+import static skep.cluster.sim.SimProject.Quality.CRASHES_LATER;
 import static skep.cluster.sim.SimProject.Quality.FAILS_REQUESTS;
 import static skep.cluster.sim.SimProject.Quality.FAILS_VISITORS;
 import static skep.cluster.sim.SimProject.Quality.GOOD;
+import static skep.cluster.sim.SimProject.Quality.NEVER_HEALTHY;
 import static skep.cluster.sim.SimProject.WEB;
 
 import java.io.ByteArrayOutputStream;
@@ -14,7 +18,9 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,6 +34,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.loop.EventLoop.Timer;
 import skep.cluster.sim.SimContainers.Container;
+import skep.cluster.sim.SimProject.Quality;
 import skep.cluster.sim.SimProject.Release;
 import skep.cluster.sim.UserCommand.Kind;
 import skep.cluster.sim.UserInvariants.Check;
@@ -42,6 +49,10 @@ final class UserRun {
   private static final int UP_PERCENT = 44;
   private static final int SECRET_UPDATE = 59;
 
+  /// How many of the commands give a service a new image, by the seed's remainder. These and their
+  /// sequels would otherwise crowd out the overlapping `up`s.
+  private static final List<Integer> IMAGE_PERCENTS = List.of(0, 60, 0, 0, 20);
+
   /// The last of the faults in [#harm].
   private static final int FREEZE = 4;
 
@@ -51,6 +62,13 @@ final class UserRun {
 
   /// The same for a variable, a number of replicas and a restart.
   private static final List<Integer> EDITS = List.of(45, 70, 78);
+
+  private static final List<String> SETTINGS =
+      List.of(
+          "--env-add EXTRA=%d",
+          "--label-add note=%d",
+          "--stop-grace-period 1%ds",
+          "--limit-memory 2%dM");
 
   private static final String UP = "up --pull never --timeout 4m";
   private static final String COMPOSE_UP = "compose up -d --pull never";
@@ -76,6 +94,10 @@ final class UserRun {
   private final Set<Long> disturbed = new TreeSet<>();
 
   private Instant harmedUntil = Instant.EPOCH;
+
+  /// The users only watch until then, unless they have a [User#sequel].
+  private Instant quietUntil = Instant.EPOCH;
+
   private int issued;
 
   /// A restore takes back what the invariants have recorded.
@@ -87,7 +109,7 @@ final class UserRun {
     // The first draws from neighbouring seeds are alike.
     random = new Random(world.random("users").nextLong());
     cluster = new SimCluster(world, 3 + random.nextInt(2));
-    project = new SimProject(directory, new Random(random.nextLong()), seed % 4 != 1);
+    project = new SimProject(directory, new Random(random.nextLong()), seed % 4 != 1, seed % 3 == 0);
     script = new UserScript(world);
     containers = new SimContainers(world, project, script);
     daemons =
@@ -95,6 +117,7 @@ final class UserRun {
             world,
             cluster,
             (task, _, _) -> CompletableFuture.completedFuture(containers.reply(task.taskId())));
+    daemons.recordBlame();
     invariants = new UserInvariants(world, cluster, project, containers, script, checks);
     maintenance = new MaintenanceOracle(world, invariants, script);
     containers.runIn(cluster, invariants);
@@ -160,6 +183,8 @@ final class UserRun {
       return;
     }
     invariants.checkWaitingStarts();
+    invariants.changes.checkRegularly();
+    daemons.leader().ifPresent(invariants.blame::readProblems);
     maintenance.checkRegularly();
     world.schedule(Duration.ofSeconds(5), this::checkRegularly);
   }
@@ -245,6 +270,37 @@ final class UserRun {
         : commandFor(draw, oneOf(List.of(DB, MIGRATE, API, API, WEB)));
   }
 
+  private Typed update(String service, String flags) {
+    var line = "service update --timeout 4m %s %s".formatted(flags, SimProject.fullName(service));
+    return new Typed(Kind.SERVICE_UPDATE, project.releases().getLast(), line, List.of(service));
+  }
+
+  private Typed newImage(String service, Quality quality, boolean detaches) {
+    var flags = "--no-resolve-image --image " + project.imageByCommand(service, quality);
+    return update(service, flags + (detaches ? " --detach" : ""));
+  }
+
+  /// A change that replaces no task.
+  private Typed smallChange(String service) {
+    int draw = random.nextInt(3);
+    if (draw == 0 && !service.equals(DB)) {
+      var line = "scale --detach %s=%d".formatted(service, 1 + random.nextInt(3));
+      return new Typed(Kind.SCALE, project.releases().getLast(), line, List.of(service));
+    }
+    return draw == 1
+        ? update(
+            WEB, "--detach --label-add skep.route.www.shop.test=redirect=r%d.test,tls=off".formatted(issued))
+        : update(service, "--detach --label-add note=" + issued);
+  }
+
+  private Typed rollback(String service) {
+    var last = project.releases().getLast();
+    var line = "service rollback --timeout 4m " + SimProject.fullName(service);
+    return random.nextBoolean()
+        ? new Typed(Kind.STACK_ROLLBACK, last, "rollback --timeout 4m")
+        : new Typed(Kind.SERVICE_ROLLBACK, last, line, List.of(service));
+  }
+
   /// Only at the end, because it replaces the rules of `up`.
   private Typed stackDeploy() {
     var line = "stack deploy --resolve-image never --timeout 1m -c compose.yaml shop";
@@ -266,11 +322,7 @@ final class UserRun {
           "secret update --roll --timeout 4m shop_key " + last.directory().resolve("compose.yaml");
       return new Typed(Kind.SERVICE_UPDATE, last, line, List.of(WEB));
     } else if (draw < 63 && !service.equals(MIGRATE)) {
-      var change = oneOf(List.of("--env-add EXTRA=", "--label-add note=", "--stop-grace-period 1"));
-      var line =
-          "service update --timeout 4m %s%d%s %s"
-              .formatted(change, issued, change.endsWith("1") ? "s" : "", fullName);
-      return new Typed(Kind.SERVICE_UPDATE, last, line, named);
+      return update(service, oneOf(SETTINGS).formatted(issued));
     } else if (draw < 66) {
       return new Typed(
           Kind.SERVICE_ROLLBACK, last, "service rollback --timeout 4m " + fullName, named);
@@ -468,9 +520,15 @@ final class UserRun {
     return choices.get(random.nextInt(choices.size()));
   }
 
+  private record Step(Duration delay, Supplier<Typed> choice) {}
+
   private final class User {
     private final String name;
     private final List<UserCommand> commands = new ArrayList<>();
+
+    /// What it does next, because of its last command.
+    private final Deque<Step> sequel = new ArrayDeque<>();
+
     private @Nullable SimThread thread;
     private Optional<Timer> next = Optional.empty();
     private Instant cutOffUntil = Instant.EPOCH;
@@ -483,9 +541,69 @@ final class UserRun {
 
     void think() {
       isIdle = issued > COMMANDS;
-      if (!isIdle) {
-        plan(upTo(oneOf(List.of(3, 30, 90))), this::choose);
+      if (!sequel.isEmpty()) {
+        isIdle = false;
+        var step = sequel.remove();
+        plan(step.delay(), step.choice());
+      } else if (!isIdle) {
+        var quiet = Duration.between(world.now(), quietUntil);
+        var delay = upTo(oneOf(List.of(3, 30, 90)));
+        plan(quiet.isPositive() ? delay.plus(quiet) : delay, this::choose);
       }
+    }
+
+    /// Asks the other user to keep still.
+    private void keepQuiet(Duration length) {
+      quietUntil = world.now().plus(length);
+      var other = equals(ann) ? bob : ann;
+      if (other.next.isPresent() && other.sequel.isEmpty()) {
+        other.plan(length.plus(upTo(30)), other::choose);
+      }
+    }
+
+    private Typed giveImage() {
+      var service = oneOf(List.of(DB, API, API, API, WEB, WEB, WEB, WEB));
+      var qualities = new ArrayList<>(List.of(GOOD, GOOD, CRASHES, NEVER_HEALTHY));
+      if (!service.equals(DB)) {
+        qualities.addAll(List.of(CRASHES_LATER, CRASHES_LATER));
+      }
+      if (service.equals(WEB) && project.hasRoute()) {
+        qualities.addAll(List.of(FAILS_REQUESTS, FAILS_VISITORS));
+      }
+      var quality = oneOf(qualities);
+      boolean detaches = random.nextInt(3) == 0;
+      if (detaches) {
+        sequel.add(new Step(upTo(oneOf(List.of(2, 10))), () -> smallChange(service)));
+      }
+      if (quality == CRASHES_LATER) {
+        planRepair(service);
+      } else if (random.nextBoolean()) {
+        keepQuiet(Duration.ofSeconds(40));
+      }
+      return newImage(service, quality, detaches);
+    }
+
+    /// Chance alone would replace a version before it crashes, and would rarely return to it.
+    private void planRepair(String service) {
+      var ample = "--limit-memory " + SimProject.AMPLE_MEMORY;
+      List<Supplier<Typed>> repairs =
+          List.of(
+              () -> smallChange(service),
+              () -> update(service, oneOf(SETTINGS).formatted(issued)),
+              () -> update(service, ample),
+              () -> update(service, ample),
+              () -> newImage(service, GOOD, false),
+              () -> new Typed(Kind.UP, project.nextRelease(), UP),
+              () -> rollback(service));
+      var steps = new ArrayList<Step>();
+      steps.add(new Step(GOOD_TIME.plusSeconds(10).plus(upTo(40)), oneOf(repairs)));
+      if (random.nextBoolean()) {
+        // The long wait outlasts the failure twice.
+        steps.add(new Step(oneOf(List.of(upTo(30), GOOD_TIME.multipliedBy(4))), oneOf(repairs)));
+      }
+      steps.add(new Step(upTo(20), () -> rollback(service)));
+      sequel.addAll(steps);
+      keepQuiet(steps.stream().map(Step::delay).reduce(upTo(90), Duration::plus));
     }
 
     private void plan(Duration delay, Supplier<Typed> choice) {
@@ -507,6 +625,10 @@ final class UserRun {
           && lastExit == 1
           && random.nextBoolean()) {
         return commandFor(random.nextInt(UP_PERCENT, 82), oneOf(List.of(API, API, WEB)));
+      }
+      int percent = IMAGE_PERCENTS.get(Math.floorMod(world.seed(), IMAGE_PERCENTS.size()));
+      if (percent > 0 && random.nextInt(100) < percent) {
+        return giveImage();
       }
       var typed = nextCommand();
       var other = equals(ann) ? bob : ann;
