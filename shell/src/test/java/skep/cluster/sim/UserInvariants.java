@@ -653,6 +653,7 @@ final class UserInvariants implements SimContainers.Listener {
             .filter(other -> !other.equals(old) && other.task.slot() == old.task.slot())
             .anyMatch(other ->
                 other.isServing()
+                    || (other.createdAt.isAfter(old.createdAt) && hasJustCrashedLate(other))
                     || (!startsFirst
                         && !other.hasStarted
                         && other.createdAt.isAfter(old.createdAt)));
@@ -667,6 +668,13 @@ final class UserInvariants implements SimContainers.Listener {
     if (!hasSuccessor) {
       fail(Check.SERVING, "%s is stopped without a successor", old);
     }
+  }
+
+  /// The task before it was told to leave while it still served, and stops a few seconds later.
+  private boolean hasJustCrashedLate(Container container) {
+    return project.quality(container.code.image()) == Quality.CRASHES_LATER
+        && container.signalledAt.isEmpty()
+        && container.endedAt.filter(world.now().minusSeconds(5)::isBefore).isPresent();
   }
 
   /// Call it every few seconds. A broken version may wait for its restart delay instead.

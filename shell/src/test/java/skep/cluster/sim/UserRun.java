@@ -629,6 +629,11 @@ final class UserRun {
       int percent = IMAGE_PERCENTS.get(Math.floorMod(world.seed(), IMAGE_PERCENTS.size()));
       if (percent > 0 && random.nextInt(100) < percent) {
         return giveImage();
+      } else if (percent > 50) {
+        // A stopped project or a drained database would leave the images nothing to show.
+        return random.nextBoolean()
+            ? rollback(oneOf(List.of(API, WEB)))
+            : commandFor(random.nextInt(UP_PERCENT, 63), oneOf(List.of(API, WEB)));
       }
       var typed = nextCommand();
       var other = equals(ann) ? bob : ann;
