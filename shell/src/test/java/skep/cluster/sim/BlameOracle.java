@@ -1,6 +1,5 @@
 package skep.cluster.sim;
 
-import static skep.cluster.sim.CommandOracle.renewed;
 import static skep.cluster.sim.CommandOracle.version;
 import static skep.cluster.sim.SimProject.SERVICES;
 import static skep.cluster.sim.UserInvariants.code;
@@ -159,8 +158,10 @@ final class BlameOracle {
         .filter(it -> it.kind == Kind.STACK_ROLLBACK || it.kind == Kind.SERVICE_ROLLBACK)
         .filter(it -> !it.has("--to"))
         .ifPresent(it ->
-            SERVICES.forEach(
-                name -> renewed(name, before, after).ifPresent(now -> check(it, now, before))));
+            SERVICES.stream()
+                .filter(it::names)
+                .flatMap(name -> service(after, name).stream())
+                .forEach(service -> check(it, service, before)));
     for (var action : batch.actions()) {
       if (action instanceof StoreAction.Put(Deployment deployment)
           && deployment.verdict() == DeploymentVerdict.SUCCEEDED) {

@@ -84,7 +84,7 @@ final class CommandOracle {
   }
 
   /// The service, if it has got another version between these states.
-  static Optional<Service> renewed(String name, ClusterState before, ClusterState after) {
+  private static Optional<Service> renewed(String name, ClusterState before, ClusterState after) {
     return service(after, name)
         .filter(now ->
             before.service(now.id()).stream().anyMatch(it -> !version(it).isEquivalent(version(now))));

@@ -395,7 +395,7 @@ final class UserRun {
     if (project.quality(template.containerSpec().image()).failsVisitors()
         && random.nextInt(3) > 0) {
       // Such a canary is taken back within a few seconds.
-      free.ifPresent(user -> user.plan(Duration.ZERO, () -> commandFor(oneOf(EDITS), WEB)));
+      free.ifPresent(user -> user.plan(Duration.ZERO, this::editCanary));
       return;
     }
     switch (random.nextInt(10)) {
@@ -406,6 +406,13 @@ final class UserRun {
       case 7 -> world.schedule(delay, () -> harm(FREEZE));
       default -> free.ifPresent(user -> user.plan(delay, this::removeWorker));
     }
+  }
+
+  /// A drawn number of replicas is often the present one, so some seeds ask for one that is new.
+  private Typed editCanary() {
+    return world.seed() % 4 == 3
+        ? new Typed(Kind.SCALE, project.releases().getLast(), "scale --detach web=4", List.of(WEB))
+        : commandFor(oneOf(EDITS), WEB);
   }
 
   /// The worker's host ends for good, unless the database has had its data there.
@@ -591,15 +598,21 @@ final class UserRun {
               () -> smallChange(service),
               () -> update(service, oneOf(SETTINGS).formatted(issued)),
               () -> update(service, ample),
-              () -> update(service, ample),
               () -> newImage(service, GOOD, false),
               () -> new Typed(Kind.UP, project.nextRelease(), UP),
               () -> rollback(service));
       var steps = new ArrayList<Step>();
-      steps.add(new Step(GOOD_TIME.plusSeconds(10).plus(upTo(40)), oneOf(repairs)));
-      if (random.nextBoolean()) {
-        // The long wait outlasts the failure twice.
-        steps.add(new Step(oneOf(List.of(upTo(30), GOOD_TIME.multipliedBy(4))), oneOf(repairs)));
+      var failed = GOOD_TIME.plusSeconds(10).plus(upTo(40));
+      if (random.nextInt(3) == 0) {
+        // More memory cures it, but has to outlast the failure twice to count.
+        var watched = upTo(60).plus(GOOD_TIME.multipliedBy(oneOf(List.of(1, 3))));
+        steps.add(new Step(failed, () -> update(service, ample)));
+        steps.add(new Step(watched, () -> newImage(service, GOOD, false)));
+      } else {
+        steps.add(new Step(failed, oneOf(repairs)));
+        if (random.nextBoolean()) {
+          steps.add(new Step(upTo(30), oneOf(repairs)));
+        }
       }
       steps.add(new Step(upTo(20), () -> rollback(service)));
       sequel.addAll(steps);
