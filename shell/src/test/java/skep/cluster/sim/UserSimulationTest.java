@@ -31,10 +31,9 @@ class UserSimulationTest {
   /// Together they reach every situation. When a change makes them miss a [Situation], further
   /// seeds follow; then put the one that reaches it here.
   ///
-  /// In seed 212, a service that was deployed with a good canary is taken back with a later, bad
-  /// one.
+  /// In the seeds that end in 1 or 6, users mostly change images by command.
   private static final List<Long> SEEDS =
-      List.of(16L, 200L, 203L, 205L, 207L, 212L, 217L, 222L, 232L, 520L, 1003L, 1044L, 1068L);
+      List.of(156L, 111L, 166L, 186L, 200L, 207L, 222L, 232L, 520L, 1003L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
