@@ -191,7 +191,9 @@ final class BlameOracle {
         }
         script.saw(Situation.BLAME_OUTLASTED);
       } else if (blame.failedAfter().isPresent()
-          && previous.filter(it -> blame.covers(it.taskTemplate().withForceUpdate(0))).isPresent()) {
+          && previous
+              .filter(it -> blame.covers(it.taskTemplate().withForceUpdate(0)))
+              .isPresent()) {
         script.saw(
             rollback.kind == Kind.STACK_ROLLBACK
                 ? Situation.ROLLBACK_PAST_BLAMED_VERSION

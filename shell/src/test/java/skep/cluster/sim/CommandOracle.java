@@ -46,8 +46,8 @@ final class CommandOracle {
   private Optional<Attempt> attempt = Optional.empty();
   private boolean hasSmallChange;
 
-  /// A new image for a service of a project that was well, without a verdict yet. Only changes
-  /// that replace no task have followed.
+  /// A new image for a service of a project that was well, without a verdict yet. Only changes that
+  /// replace no task have followed.
   private record Attempt(
       UserCommand command, String service, Code old, Code tried, String deployment, Instant at) {}
 
@@ -87,7 +87,8 @@ final class CommandOracle {
   private static Optional<Service> renewed(String name, ClusterState before, ClusterState after) {
     return service(after, name)
         .filter(now ->
-            before.service(now.id()).stream().anyMatch(it -> !version(it).isEquivalent(version(now))));
+            before.service(now.id()).stream()
+                .anyMatch(it -> !version(it).isEquivalent(version(now))));
   }
 
   /// @param command the one that wrote this batch
@@ -137,7 +138,10 @@ final class CommandOracle {
                   || (command.kind == Kind.SCALE && it.verdict() != DeploymentVerdict.REPLACED))
           .isEmpty()) {
         invariants.fail(
-            Check.SMALL_CHANGE, "%s replaces no task, but ends release %d", command, old.revision());
+            Check.SMALL_CHANGE,
+            "%s replaces no task, but ends release %d",
+            command,
+            old.revision());
       }
     }
   }
@@ -178,7 +182,8 @@ final class CommandOracle {
     var settled = world.now().minusSeconds(10);
     return active.size() == replicas(service)
         && active.stream()
-            .allMatch(it -> it.code.equals(code) && it.wasHealthy && it.startedAt.isBefore(settled));
+            .allMatch(
+                it -> it.code.equals(code) && it.wasHealthy && it.startedAt.isBefore(settled));
   }
 
   private void checkVerdict(Attempt ended, DeploymentVerdict verdict, ClusterState state) {
@@ -200,7 +205,8 @@ final class CommandOracle {
                 ? DeploymentVerdict.ROLLED_BACK
                 : DeploymentVerdict.FAILED;
     if (verdict != expected) {
-      invariants.fail(Check.COMMAND, "%s %s, but is %s, not %s", command, quality, verdict, expected);
+      invariants.fail(
+          Check.COMMAND, "%s %s, but is %s, not %s", command, quality, verdict, expected);
     }
     var wanted = expected == DeploymentVerdict.ROLLED_BACK ? ended.old() : ended.tried();
     var stored = service(state, ended.service()).map(UserInvariants::code);
@@ -217,7 +223,9 @@ final class CommandOracle {
   private void noteSituations(UserCommand command, Quality quality, DeploymentVerdict verdict) {
     if (verdict != DeploymentVerdict.ROLLED_BACK) {
       script.saw(
-          quality == Quality.GOOD ? Situation.COMMAND_SUCCEEDED : Situation.COMMAND_FAILED_AND_KEPT);
+          quality == Quality.GOOD
+              ? Situation.COMMAND_SUCCEEDED
+              : Situation.COMMAND_FAILED_AND_KEPT);
       return;
     }
     script.saw(

@@ -66,9 +66,7 @@ final class UserRun {
   private static final List<String> SETTINGS =
       List.of(
           "--env-add EXTRA=%d",
-          "--label-add note=%d",
-          "--stop-grace-period 1%ds",
-          "--limit-memory 2%dM");
+          "--label-add note=%d", "--stop-grace-period 1%ds", "--limit-memory 2%dM");
 
   private static final String UP = "up --pull never --timeout 4m";
   private static final String COMPOSE_UP = "compose up -d --pull never";
@@ -109,7 +107,8 @@ final class UserRun {
     // The first draws from neighbouring seeds are alike.
     random = new Random(world.random("users").nextLong());
     cluster = new SimCluster(world, 3 + random.nextInt(2));
-    project = new SimProject(directory, new Random(random.nextLong()), seed % 4 != 1, seed % 3 == 0);
+    project =
+        new SimProject(directory, new Random(random.nextLong()), seed % 4 != 1, seed % 3 == 0);
     script = new UserScript(world);
     containers = new SimContainers(world, project, script);
     daemons =
@@ -289,7 +288,9 @@ final class UserRun {
     }
     return draw == 1
         ? update(
-            WEB, "--detach --label-add skep.route.www.shop.test=redirect=r%d.test,tls=off".formatted(issued))
+            WEB,
+            "--detach --label-add skep.route.www.shop.test=redirect=r%d.test,tls=off"
+                .formatted(issued))
         : update(service, "--detach --label-add note=" + issued);
   }
 
