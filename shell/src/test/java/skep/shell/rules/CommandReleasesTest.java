@@ -325,6 +325,18 @@ final class CommandReleasesTest {
   }
 
   @Test
+  void an_image_that_has_never_run_is_no_target_of_a_rollback() throws IOException {
+    deploy(1);
+    skep("stop shop_web").exits(0);
+    skep("service update --image registry.test/app:v2 shop_web").exits(0);
+    deploy(3);
+
+    skep("rollback").exits(0);
+
+    assertThat(image()).isEqualTo("v1");
+  }
+
+  @Test
   void a_change_by_command_starts_no_canary() throws IOException {
     project.compose(
         SHOP.formatted(1, 200, "")

@@ -86,14 +86,18 @@ public final class RevisionTrust {
   }
 
   /// Trusts the version of a deployment that has succeeded. An edit of a service that somebody has
-  /// stopped has not run, so it is only as good as the version before it.
+  /// stopped has not run, so it is only as good as the version before it, and a new image stays
+  /// untrusted.
   public static void succeeded(Draft draft, Service service) {
     boolean isStopped =
         RunState.of(service) instanceof RunState.ScaledToZero zero
             && (zero.wasStopped() || service.spec().setByCommand().contains(Revisions.REPLICAS));
     var before = Revisions.stored(draft.state(), service.id()).reversed().stream().skip(1).limit(1);
     if (!isStopped
-        || (!service.rollout().isRollback() && before.allMatch(ServiceRevision::isTrusted))) {
+        || (!service.rollout().isRollback()
+            && before.allMatch(it ->
+                it.isTrusted()
+                    && Revisions.image(it.spec()).equals(Revisions.image(service.spec()))))) {
       trust(draft, service);
     }
   }
