@@ -406,7 +406,11 @@ final class CanariesTest {
   @ValueSource(booleans = {true, false})
   void an_edit_begins_the_trial_again_also_after_a_pause(boolean isPaused) {
     up("", web(1));
-    up("5m", updated(web(2), "{\"Parallelism\": 1, \"FailureAction\": \"pause\"}"));
+    up(
+        "5m",
+        updated(
+            web(2),
+            "{\"Parallelism\": 1, \"Order\": \"start-first\", \"FailureAction\": \"pause\"}"));
     count(GOOD);
     if (isPaused) {
       crash("web:2");
