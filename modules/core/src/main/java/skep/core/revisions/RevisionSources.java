@@ -24,8 +24,9 @@ record RevisionSources(
   /// For a service whose spec has changed in the pass.
   Optional<RevisionSource> of(Service service) {
     // A small change during a rollback leaves the service's status as it is.
-    if (isAskedBack.test(service)
-        || (service.rollout().isRollback() && service.previousSpec().isEmpty())) {
+    boolean wasRollback =
+        before.service(service.id()).filter(it -> it.rollout().isRollback()).isPresent();
+    if (isAskedBack.test(service) || (service.rollout().isRollback() && !wasRollback)) {
       // The revision to which a stack returns may be removed before this one.
       return RevisionTrust.deployments(after, service.stack()).stream()
           .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.ROLLBACK)
