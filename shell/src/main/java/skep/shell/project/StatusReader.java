@@ -116,7 +116,9 @@ final class StatusReader {
       }
       var gaps = new ArrayList<>(variables(user, stack.name(), revisions));
       gaps.addAll(fileGaps);
-      files.forEach(file -> olderData(stack, file).ifPresent(gaps::add));
+      boolean hasFailed =
+          !revisions.isEmpty() && RevisionInfo.lastJudged(revisions).takenBack().isPresent();
+      files.forEach(file -> olderData(stack, file, hasFailed).ifPresent(gaps::add));
       var records = new ProjectRecords(revisions, numbers, own, gaps);
       all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf(), screen));
     }
@@ -124,7 +126,10 @@ final class StatusReader {
   }
 
   /// Returns an entry if services of the project lack the data that a command has set in `file`.
-  private static Optional<StatusEntry> olderData(StackHealth stack, StoredFile file) {
+  ///
+  /// @param hasFailed whether the last release was taken back, so that the data may be at fault
+  private static Optional<StatusEntry> olderData(
+      StackHealth stack, StoredFile file, boolean hasFailed) {
     var users =
         stack.services().stream()
             .map(row -> row.service())
@@ -141,7 +146,8 @@ final class StatusReader {
     var text =
         "%s %s was replaced, but its earlier data is still in %s"
             .formatted(kind, file.name(), users);
-    var repair = "skep %s update --roll %s".formatted(kind, file.name());
+    var repair =
+        "skep %s update --roll %s%s".formatted(kind, file.name(), hasFailed ? " FILE" : "");
     return Optional.of(new StatusEntry(RELEASE, file.name(), GAP, text, repair));
   }
 

@@ -51,6 +51,7 @@ public final class ConvergenceWait {
   private final String id;
   private final RolloutWatch watch;
   private final VisitorWait visitors;
+  private final CrashReport crashes;
   private final ProgressScreen screen;
   private final RolloutText text;
   private final Instant began;
@@ -65,6 +66,7 @@ public final class ConvergenceWait {
     this.name = service.name();
     this.id = service.id();
     this.visitors = new VisitorWait(context, true, arguments.duration("--timeout"));
+    this.crashes = new CrashReport(context);
     this.watch = watch;
     this.began = context.pacer().now();
     this.screen =
@@ -155,6 +157,7 @@ public final class ConvergenceWait {
     var row = own().orElseThrow();
     var release = watch.deployment();
     release.ifPresent(visitors::observe);
+    release.ifPresent(_ -> watch.rows().forEach(crashes::observe));
     boolean isOpen = release.filter(Deployment::isRunning).isPresent();
     if (row.rollout().phase() == RolloutPhase.SUCCEEDED && isOpen) {
       var verifying = row.rollout().withPhase(RolloutPhase.VERIFYING);
@@ -203,7 +206,9 @@ public final class ConvergenceWait {
     if (rollout.phase().isFailure() && isOpen) {
       return false;
     } else if (rollout.phase().isFailure()) {
-      text.explainFailure(row);
+      if (!crashes.hasShown(rollout)) {
+        text.explainFailure(row);
+      }
       var message = table.isPresent() ? RolloutSteps.failure(row) : rollout.reason();
       var hint = RolloutSteps.hint(context.console(), row);
       throw new UserError(

@@ -333,7 +333,8 @@ public record RevisionCommands(String noun) {
                 Exit.FAILED,
                 "project %s has no other release that has succeeded; nothing was changed"
                     .formatted(stack),
-                "see `skep releases -p %s`, and choose a release with --to".formatted(stack)));
+                "blamed releases do not count, nor do those that differ only in what a rollback keeps; see `skep releases -p %s`, and choose a release with --to"
+                    .formatted(stack)));
   }
 
   /// Says what a plain rollback has returned.

@@ -225,7 +225,14 @@ public final class ServiceCommands {
     spec = withCheckedPorts(context, arguments.texts("--publish-add"), spec);
     var awaited = write.update(spec);
     context.line(name);
-    var exit = await(context, arguments, awaited.withName(name));
+    var before = write.service();
+    // The verdict of a running release says nothing about a change that replaces no task.
+    boolean isBesideRelease =
+        !awaited.isTied()
+            && before.rules().triesNewVersions()
+            && before.spec().mode().equals(SpecJson.read(spec).mode())
+            && (before.rollout().isUpdating() || before.rollout().isPaused());
+    var exit = await(context, arguments, awaited.withName(name), isBesideRelease);
     DatabaseWarnings.after(context, List.of(SpecJson.read(spec)), List.of(write.service().spec()));
     return exit;
   }
@@ -309,8 +316,15 @@ public final class ServiceCommands {
   }
 
   static Exit await(CommandContext context, Arguments arguments, AwaitedService service) {
+    return await(context, arguments, service, false);
+  }
+
+  private static Exit await(
+      CommandContext context, Arguments arguments, AwaitedService service, boolean isDone) {
     var exit =
-        arguments.isOn("--detach") ? Exit.OK : ConvergenceWait.run(context, arguments, service);
+        arguments.isOn("--detach") || isDone
+            ? Exit.OK
+            : ConvergenceWait.run(context, arguments, service);
     if (exit == Exit.OK) {
       FirewallWarnings.print(context, List.of(service.id()));
     }

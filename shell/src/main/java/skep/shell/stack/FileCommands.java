@@ -228,9 +228,16 @@ public record FileCommands(String noun) {
     }
     if (isRolled && !arguments.isOn("--detach")) {
       for (var service : users.values()) {
-        var waited = ConvergenceWait.run(context, arguments, service);
-        if (waited != Exit.OK) {
-          return waited;
+        try {
+          var waited = ConvergenceWait.run(context, arguments, service);
+          if (waited != Exit.OK) {
+            return waited;
+          }
+        } catch (UserError e) {
+          context.warn(
+              "note: the new data stays stored; `skep %s update --roll %s FILE` replaces it"
+                  .formatted(noun, name));
+          throw e;
         }
       }
     }

@@ -34,6 +34,7 @@ import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.command.ReleaseReport;
 import skep.shell.service.ConvergenceWait;
+import skep.shell.service.CrashReport;
 import skep.shell.service.ProgressScreen;
 import skep.shell.service.RollbackAdvice;
 import skep.shell.service.RolloutSteps;

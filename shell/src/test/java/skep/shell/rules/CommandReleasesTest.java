@@ -108,6 +108,7 @@ final class CommandReleasesTest {
     assertThat(rollback.out()).contains("to release 1");
     assertThat(rollback.err()).contains("passing over release 2, which skep has blamed");
     assertThat(row(2)).contains("turned out bad");
+    assertThat(row(3)).contains("blamed with 2");
     assertThat(skep("rollback").exits(1).err()).contains("--to");
     assertThat(image()).isEqualTo("v1");
   }
@@ -115,7 +116,7 @@ final class CommandReleasesTest {
   @Test
   void a_small_change_before_the_failure_does_not_take_the_blame() throws IOException {
     deploy(1, 2);
-    skep(RESTRICT).exits(0);
+    skep("service update --label-add team=red shop_web").exits(0);
     failAfter(0);
 
     skep("rollback").exits(0);
@@ -128,7 +129,7 @@ final class CommandReleasesTest {
   void a_small_change_does_not_make_an_old_release_a_suspect() throws IOException {
     deploy(1, 2);
     swarm.pass(Duration.ofMinutes(16));
-    skep(RESTRICT).exits(0);
+    skep("service update --label-add team=red shop_web").exits(0);
     failAfter(0);
 
     assertThat(skep("status").exits(1).out()).doesNotContain("skep rollback");
@@ -254,7 +255,7 @@ final class CommandReleasesTest {
     swarm.await("the release begins", () -> image().equals("v2"));
     swarm.pass(Duration.ofSeconds(8));
 
-    skep(RESTRICT.replace("update", "update --detach")).exits(0);
+    skep(RESTRICT).exits(0);
     skep("scale --detach shop_web=2").exits(0);
 
     up.join().exits(1);
@@ -272,7 +273,7 @@ final class CommandReleasesTest {
     project.compose(SHOP.formatted(2, 200, ""));
     var up = swarm.inBackground(project.line("up"));
     swarm.await("the release begins", () -> image().equals("v2"));
-    skep(RESTRICT.replace("update", "update --detach")).exits(0);
+    skep(RESTRICT).exits(0);
     up.join().exits(0);
     deploy(3);
 
@@ -311,6 +312,29 @@ final class CommandReleasesTest {
     skep("rollback").exits(0);
 
     assertThat(swarm.container("shop_worker").variable("V")).contains("1");
+  }
+
+  @Test
+  void a_rollback_keeps_a_restriction() throws IOException {
+    deploy(1, 2);
+    skep(RESTRICT).exits(0);
+
+    skep("rollback").exits(0);
+
+    assertThat(image()).isEqualTo("v1");
+    assertThat(web().labels().get("skep.route.admin.test")).contains("allow=");
+  }
+
+  @Test
+  void a_failing_version_does_not_become_good_by_losing_its_routes() throws IOException {
+    deploy(1);
+    skep("service update --detach --env-add 'RUN=http 80 500 oops' shop_web").exits(0);
+    swarm.pass(Duration.ofSeconds(8));
+    skep("service update --label-rm skep.route.shop.test --label-rm skep.route.admin.test shop_web")
+        .exits(0);
+    deploy(4);
+
+    assertThat(skep("rollback --dry-run").out()).contains("to release 1");
   }
 
   @Test
@@ -360,7 +384,9 @@ final class CommandReleasesTest {
         .exits(1);
 
     assertThat(swarm.container("shop_web").secret("key")).isEqualTo("http 80 200 page");
-    assertThat(skep("status").exits(1).out()).containsPattern("GAP .*shop_key.*shop_web");
+    assertThat(skep("status").exits(1).out())
+        .containsPattern("GAP .*shop_key.*shop_web")
+        .contains("--roll shop_key FILE");
   }
 
   @Test
@@ -371,7 +397,8 @@ final class CommandReleasesTest {
 
     var rollback = skep("rollback").exits(0);
 
-    assertThat(rollback.err()).contains("secret shop_key was rotated, and keeps its new data");
+    assertThat(rollback.err())
+        .contains("secret shop_key was rotated, so its earlier data does not return");
     assertThat(image()).isEqualTo("v1");
     assertThat(swarm.container("shop_web").secret("key")).isEqualTo("new");
     skep("service rollback --to 2 shop_web").exits(0);

@@ -88,7 +88,7 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
           if (next.verdict() == DeploymentVerdict.SUCCEEDED) {
             next.services().stream()
                 .flatMap(rollout -> after.service(rollout.id()).stream())
-                .forEach(service -> RevisionTrust.succeeded(draft, service));
+                .forEach(service -> RevisionTrust.succeeded(draft, service, next));
           }
         }
       }

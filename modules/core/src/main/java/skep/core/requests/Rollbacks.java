@@ -70,7 +70,7 @@ public final class Rollbacks {
           history
               .at(member, request.number())
               .map(ServiceRevision::spec)
-              .map(it -> request.isStack() ? Revisions.withReplicasOf(it, service.spec()) : it);
+              .map(it -> request.isStack() ? ReturnedSpecs.ofRelease(it, service.spec()) : it);
       var kept = target.map(it -> ReturnedSpecs.rolledBack(before, it, service.spec()));
       target.stream()
           .flatMap(it -> ReturnedSpecs.warnings(before, it, service.spec()))

@@ -178,13 +178,14 @@ public final class BadReleases {
       return last.isBlamed() ? List.of() : List.of(last.asBad().withTrust(false));
     }
     var history = RevisionHistory.ofStack(state, stack);
-    var first = history.at(stored, new Releases(history).lastChange()).orElse(stored.getLast());
+    long release = new Releases(history).lastChange();
+    var first = history.at(stored, release).orElse(stored.getLast());
     // The time of a failure that lasts is that of its beginning.
     var ran = Duration.between(first.createdAt(), now);
     var known = first.blame().map(Blame::failedAfter);
     var failedAfter =
         known.filter(it -> InheritedBlame.isSource(first) || it.compareTo(ran) > 0).orElse(ran);
-    var blame = new Blame(history.numbers().getLast(), failedAfter, 0);
+    var blame = new Blame(release, failedAfter, 0);
     return stored.stream()
         .filter(it -> it.number() >= first.number() && !it.blame().equals(Optional.of(blame)))
         .map(it -> it.blamed(blame))

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
+import skep.model.RouteLabels;
 import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
@@ -17,6 +19,9 @@ import skep.spec.ServiceSetting;
 
 /// Decides what a service keeps of its present spec when it returns to an earlier one.
 public final class ReturnedSpecs {
+
+  private static final Pattern ACCESS_OPTION =
+      Pattern.compile("(?:^|,) *(?:allow|auth|forward-auth)=");
 
   private ReturnedSpecs() {}
 
@@ -32,13 +37,35 @@ public final class ReturnedSpecs {
         spec.taskTemplate().withContainerSpec(container.withSecrets(secrets)));
   }
 
+  /// What a rollback of the whole stack makes of `target` before [#rolledBack]. It keeps the
+  /// replicas, and the routes to which a command has restricted access.
+  public static ServiceSpec ofRelease(ServiceSpec target, ServiceSpec current) {
+    var spec = Revisions.withReplicasOf(target, current);
+    for (var name :
+        current.rules().triesNewVersions() ? current.setByCommand() : List.<String>of()) {
+      if (restricts(current, name)
+          && target.labels().keySet().stream().anyMatch(it -> ServiceSetting.isOfLabel(name, it))) {
+        spec = withSetting(spec, current, name);
+      }
+    }
+    return spec;
+  }
+
+  private static boolean restricts(ServiceSpec spec, String name) {
+    return spec.labels().entrySet().stream()
+        .filter(it ->
+            it.getKey().startsWith(RouteLabels.PREFIX)
+                && ServiceSetting.isOfLabel(name, it.getKey()))
+        .anyMatch(it -> ACCESS_OPTION.matcher(it.getValue()).find());
+  }
+
   /// Names the secrets whose earlier data [#rolledBack] does not bring back.
   public static Stream<String> warnings(
       ClusterState state, ServiceSpec target, ServiceSpec current) {
     return target.taskTemplate().containerSpec().secrets().stream()
         .flatMap(it -> rotated(state, current, it).stream())
         .map(it ->
-            "secret %1$s was rotated, and keeps its new data; `skep secret update --roll %1$s FILE` replaces that"
+            "secret %1$s was rotated, so its earlier data does not return; `skep secret update --roll %1$s FILE` sets other data"
                 .formatted(it.name()));
   }
 
@@ -71,10 +98,8 @@ public final class ReturnedSpecs {
         service.rules().triesNewVersions() ? current.setByCommand() : List.<String>of()) {
       var next = withSetting(spec, current, name);
       // The earlier version may not listen on a port that it did not have.
-      if (!next.equals(spec) && ports.containsAll(service.withSpec(next).containerPorts())) {
-        var names = new TreeSet<>(spec.setByCommand());
-        names.add(name);
-        spec = next.withSetByCommand(List.copyOf(names));
+      if (ports.containsAll(service.withSpec(next).containerPorts())) {
+        spec = next;
       }
     }
     return KeptBackups.rolledBack(spec, current);
@@ -95,7 +120,11 @@ public final class ReturnedSpecs {
                     .filter(it -> ServiceSetting.isOfPort(name, it)))
             .toList();
     boolean isSame = ports.size() == own.ports().size() && ports.containsAll(own.ports());
-    return spec.withLabels(labels)
-        .withEndpointSpec(isSame ? own : new ServiceSpec.EndpointSpec(own.mode(), ports));
+    var next =
+        spec.withLabels(labels)
+            .withEndpointSpec(isSame ? own : new ServiceSpec.EndpointSpec(own.mode(), ports));
+    var names = new TreeSet<>(spec.setByCommand());
+    names.add(name);
+    return next.equals(spec) ? spec : next.withSetByCommand(List.copyOf(names));
   }
 }

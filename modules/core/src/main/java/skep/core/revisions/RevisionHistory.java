@@ -210,6 +210,9 @@ public record RevisionHistory(
     long previous = numbers().reversed().stream().filter(it -> it < number).findFirst().orElse(0L);
     boolean isOldest = previous == 0;
     var changes = new ArrayList<String>();
+    if (isOldest && isStack && hasRollback(number)) {
+      return changes; // Its images would read as what it has attempted.
+    }
     for (var member : members) {
       var before = isOldest ? Optional.<ServiceRevision>empty() : at(member, previous);
       first(member, number)
@@ -220,7 +223,12 @@ public record RevisionHistory(
                 ImageName.withoutDigest(after.spec().taskTemplate().containerSpec().image());
             before
                 .map(old -> difference.apply(old.spec(), after.spec()))
-                .orElse(List.of((isOldest ? "image " : "created with image ") + image))
+                .orElse(
+                    List.of(
+                        (isOldest
+                                ? isStack && number > 1 ? "has image " : "image "
+                                : "created with image ")
+                            + image))
                 .forEach(change -> changes.add(isStack ? after.name() + ": " + change : change));
           });
     }

@@ -6,11 +6,13 @@ import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceRevision;
+import skep.model.UrlCheck.UrlOutcome;
 
 /// Decides which revisions of a stack's services are trusted. A new version is trusted when its
 /// deployment has succeeded. A service that `skep up` has not deployed also has updates without a
@@ -87,17 +89,32 @@ public final class RevisionTrust {
 
   /// Trusts the version of a deployment that has succeeded. An edit of a service that somebody has
   /// stopped has not run, so it is only as good as the version before it, and a new image stays
-  /// untrusted.
-  public static void succeeded(Draft draft, Service service) {
+  /// untrusted. Nor does a version become good because a command has removed its last URL.
+  public static void succeeded(Draft draft, Service service, Deployment deployment) {
     boolean isStopped =
         RunState.of(service) instanceof RunState.ScaledToZero zero
             && (zero.wasStopped() || service.spec().setByCommand().contains(Revisions.REPLICAS));
-    var before = Revisions.stored(draft.state(), service.id()).reversed().stream().skip(1).limit(1);
+    var before =
+        Revisions.stored(draft.state(), service.id()).reversed().stream().skip(1).limit(1).toList();
+    boolean hasEvaded =
+        deployment.cause() == DeploymentCause.EDIT
+            && deployment.urlCheck().filter(it -> it.outcome() == UrlOutcome.PASSED).isEmpty()
+            && before.stream()
+                .anyMatch(it ->
+                    !it.isTrusted()
+                        && it.spec()
+                            .taskTemplate()
+                            .isEquivalent(Revisions.kept(service.spec()).taskTemplate())
+                        && !Revisions.hasSameTasks(it.spec(), service.spec()));
+    if (hasEvaded) {
+      return;
+    }
     if (!isStopped
         || (!service.rollout().isRollback()
-            && before.allMatch(it ->
-                it.isTrusted()
-                    && Revisions.image(it.spec()).equals(Revisions.image(service.spec()))))) {
+            && before.stream()
+                .allMatch(it ->
+                    it.isTrusted()
+                        && Revisions.image(it.spec()).equals(Revisions.image(service.spec()))))) {
       trust(draft, service);
     }
   }

@@ -101,7 +101,7 @@ public final class Revisions {
 
   /// Whether a stack's rollback from one spec to the other would change nothing.
   static boolean isSameVersion(ClusterState state, ServiceSpec one, ServiceSpec other) {
-    var plain = KeptBackups.rolledBack(withReplicasOf(one, other), other);
+    var plain = KeptBackups.rolledBack(ReturnedSpecs.ofRelease(one, other), other);
     var rotated = ReturnedSpecs.rolledBack(state, plain, other);
     return isAlike(state, plain, other)
         || (!rotated.equals(plain) && isAlike(state, rotated, other));

@@ -1,4 +1,4 @@
-package skep.shell.stack;
+package skep.shell.service;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,12 +15,11 @@ import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.command.CommandContext;
-import skep.shell.service.RolloutText;
 
 /// Prints the exit code and the last log lines of a new task that crashes. The lines are read from
 /// the task's node: they may contain secrets, so the swarm does not store them with the failure's
 /// reason. An instance serves one wait.
-final class CrashReport {
+public final class CrashReport {
   /// The number of different logs shown for one service. The second may have the real error of an
   /// application that first crashed while it waited for its database.
   private static final int OUTPUTS_MAX = 2;
@@ -31,11 +30,11 @@ final class CrashReport {
   /// By the id of a service: what its tasks have printed, without the digits of times and ids.
   private final Map<String, List<String>> outputs = new HashMap<>();
 
-  CrashReport(CommandContext context) {
+  public CrashReport(CommandContext context) {
     this.context = context;
   }
 
-  void observe(RolloutRow row) {
+  public void observe(RolloutRow row) {
     row.judge().stream()
         .filter(judge -> !judge.health().service().spec().runsToEnd())
         .flatMap(judge -> judge.tasks().stream().filter(it -> isNewCrash(row.rollout(), judge, it)))
@@ -82,7 +81,7 @@ final class CrashReport {
   }
 
   /// Whether a crash of the service has been printed.
-  boolean hasShown(ServiceRollout rollout) {
+  public boolean hasShown(ServiceRollout rollout) {
     return outputs.containsKey(rollout.id());
   }
 }
