@@ -32,7 +32,9 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.DeploymentBuilder;
 import skep.model.RevisionSource;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -187,7 +189,18 @@ class RollbacksTest {
         .filter(Deployment::isRunning)
         .forEach(it -> draft.put(it.withRevision(revision).withVerdict(verdict)));
     if (verdict == DeploymentVerdict.SUCCEEDED) {
-      state.services().values().forEach(service -> RevisionTrust.succeeded(draft, service));
+      var deployment =
+          DeploymentBuilder.builder()
+              .id("shop.1")
+              .stack("shop")
+              .startedAt(now)
+              .cause(DeploymentCause.FILES)
+              .verdict(DeploymentVerdict.SUCCEEDED)
+              .build();
+      state
+          .services()
+          .values()
+          .forEach(service -> RevisionTrust.succeeded(draft, service, deployment));
     }
     state = StoredObjects.applied(state, draft.batch());
   }
