@@ -108,11 +108,11 @@ final class CanaryTest {
           defaults.replace("replicas: 2", "replicas: 1, update_config: {order: stop-first}"));
       var alone = project.run("VERSION=bad FAILING=256 skep up");
       assertThat(alone.exit()).as(alone.stdout()).isEqualTo(1);
-      assertThat(alone.stderr()).contains("fails its visitors", "skep rollback");
+      assertThat(alone.stdout()).contains("rolled back", "fails its visitors");
       Stream.of(first, second, third, fourth).forEach(loop -> seen.addAll(loop.stop()));
     }
     assertThat(project.run("skep releases --format {{.Verdict}}").ok().lines())
-        .containsExactly("succeeded", "rolled-back", "succeeded", "failed");
+        .containsExactly("succeeded", "rolled-back", "succeeded", "rolled-back");
     assertThat(seen).filteredOn(line -> !line.endsWith(" 200")).containsOnly("bad 500");
   }
 }
