@@ -155,7 +155,7 @@ public final class BadReleases {
 
   /// Any service that the release has changed may have broken a route or a port.
   private static boolean isAbout(ClusterState state, Problem problem, Service service) {
-    return problem.subject() == Problem.Subject.SERVICE || service.stack().isEmpty()
+    return (problem.subject() == Problem.Subject.SERVICE || service.stack().isEmpty())
         ? problem.services().getFirst().equals(service.name())
         : suspect(state, service.stack())
             .filter(it -> it.services().contains(service.name()))

@@ -106,7 +106,7 @@ public final class RevisionLimits {
         }
       }
     }
-    return ids;
+    return List.copyOf(ids);
   }
 
   private static List<String> withoutLastGood(ClusterState state, List<String> excess) {
