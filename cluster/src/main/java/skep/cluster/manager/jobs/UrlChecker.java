@@ -24,6 +24,7 @@ import skep.health.GroupView;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.ClusterObject;
+import skep.model.Deployment;
 import skep.text.Failures;
 
 /// The leader's part that watches open releases. It sends the requests that a [ReleaseWatch] asks
@@ -151,7 +152,7 @@ public final class UrlChecker implements Store.Listener {
       var target = down.target();
       if (target.isEmpty()) {
         recover(down);
-      } else if (!target.get().backends().isEmpty()) {
+      } else if (!target.get().backends().isEmpty() && !hasJustFailed(down)) {
         var tasks = target.get().backends();
         send(
             new UrlProbe(
@@ -166,6 +167,18 @@ public final class UrlChecker implements Store.Listener {
       }
     }
     plan();
+  }
+
+  /// A URL that fails only some requests must stay down until the command has read its advice, even
+  /// if the check of another project was about to come.
+  private boolean hasJustFailed(DownUrls.DownUrl down) {
+    return store
+        .state()
+        .object(Deployment.KIND, down.deploymentId())
+        .flatMap(Deployment::endedAt)
+        .filter(end ->
+            Duration.between(end, loop.now()).abs().compareTo(RECHECK_PERIOD.dividedBy(2)) < 0)
+        .isPresent();
   }
 
   private void recover(DownUrls.DownUrl down) {
