@@ -211,7 +211,7 @@ final class LiveTableTest {
     shop("exit 3");
 
     assertThat(skep("up", 1).text())
-        .contains("\nerror: shop_web was rolled back: a new task failed: non-zero exit (3)\n")
+        .contains("\nerror: shop_web was rolled back: shop_web.1 failed: non-zero exit (3)\n")
         .doesNotContain("what it was before");
 
     failureAction = "pause";
