@@ -222,6 +222,11 @@ public final class Program {
   /// The program that runs a command, and the shell in which it does, if any.
   record Caller(Program program, Optional<CurrentContext> shell) implements ContextListener {
     @Override
+    public boolean hasNamedSwarm() {
+      return program.endpoint().isChosen();
+    }
+
+    @Override
     public void contextWritten(String name) {
       shell.ifPresent(it -> it.contextWritten(name));
     }

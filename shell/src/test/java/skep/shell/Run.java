@@ -21,7 +21,9 @@ import skep.common.Pacer;
 import skep.shell.command.Command;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandContext.NodeEntry;
+import skep.shell.command.CommandResult;
 import skep.shell.command.CommandTable;
+import skep.shell.command.ContextListener;
 import skep.shell.dispatch.Shell;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
@@ -146,8 +148,23 @@ public final class Run implements Pacer, NodeEntry {
   }
 
   private Run execute(CommandTable table, Api api, Pacer pacer, String line, Console console) {
+    var listener =
+        new ContextListener() {
+          @Override
+          public boolean hasNamedSwarm() {
+            return console.environment().containsKey("SKEP_CONTEXT");
+          }
+        };
     var context =
-        new CommandContext(console, api, pacer, () -> started.add("daemon"), this, () -> "1.2.3");
+        new CommandContext(
+            console,
+            api,
+            pacer,
+            () -> started.add("daemon"),
+            this,
+            () -> "1.2.3",
+            listener,
+            new CommandResult());
     exit =
         new Shell(table, context, ShortNames.resolver(ProjectFinder.LOCAL))
             .run(ShellWords.split(line));

@@ -1,5 +1,7 @@
 package skep.common;
 
+import java.util.List;
+import java.util.Optional;
 import skep.common.UserInterface.DataDecision;
 
 /// What a planner cannot decide, or cannot find out without an effect. Equal questions have one
@@ -9,27 +11,21 @@ import skep.common.UserInterface.DataDecision;
 public interface Question<T> {
   T ask(ProjectContext context);
 
-  /// Whether a new project is to run in its directory.
-  record InPlace() implements Question<Boolean> {
+  /// Whether the command may go on. The default is no.
+  ///
+  /// @param finding the reason for the question, so that a new reason needs a new answer
+  record Confirm(String finding, String question) implements Question<Boolean> {
     @Override
     public Boolean ask(ProjectContext context) {
-      return context.ui().choosesInPlace();
+      return context.ui().confirms(question);
     }
   }
 
-  /// Whether a command may change a stack that came from elsewhere, or last went to another swarm.
-  record ChangeForeign(String command, String stack, String swarm) implements Question<Boolean> {
+  /// Which of some words the user types. There is no default.
+  record Choose(String finding, List<String> words) implements Question<Optional<String>> {
     @Override
-    public Boolean ask(ProjectContext context) {
-      return context.ui().confirmsOrigin(command, stack, swarm);
-    }
-  }
-
-  /// Whether so many bytes of files may be sent.
-  record Upload(long bytes) implements Question<Boolean> {
-    @Override
-    public Boolean ask(ProjectContext context) {
-      return context.ui().confirmsUpload();
+    public Optional<String> ask(ProjectContext context) {
+      return context.ui().choose(words);
     }
   }
 
@@ -38,26 +34,6 @@ public interface Question<T> {
     @Override
     public DataDecision ask(ProjectContext context) {
       return context.ui().decideOnData(canKeep);
-    }
-  }
-
-  /// Whether an edited file replaces the data that a command has set.
-  ///
-  /// @param object the kind and the name, such as `secret shop_key`
-  record UseFile(String object) implements Question<Boolean> {
-    @Override
-    public Boolean ask(ProjectContext context) {
-      return context.ui().choosesFile(object);
-    }
-  }
-
-  /// Whether the project may be deployed in spite of a warning.
-  ///
-  /// @param how the end of the question, such as `with compose.override.yaml` or `it anyway`
-  record Deploy(String how) implements Question<Boolean> {
-    @Override
-    public Boolean ask(ProjectContext context) {
-      return context.ui().confirmsDeployment(how);
     }
   }
 }

@@ -62,6 +62,7 @@ public final class StacksApi {
       case BLOCKED_PORTS -> IngressApi.blockedPorts(false);
       case ORIGINS -> origins();
       case VARIABLES -> variables(stack);
+      case SOURCES -> sources(stack);
       case KEPT_IMAGES -> keptImages(stack);
       case WHOAMI -> UsersApi.caller();
       case STATUS -> ManagersApi.status();

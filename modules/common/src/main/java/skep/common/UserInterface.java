@@ -34,22 +34,11 @@ public interface UserInterface {
 
   boolean canAsk();
 
-  /// Whether the command may change a stack that came from elsewhere, or last went to another
-  /// swarm.
-  boolean confirmsOrigin(String command, String stack, String swarm);
+  /// Asks a question whose default is no.
+  boolean confirms(String question);
 
-  /// Whether the project may be deployed in spite of a warning. `how` ends the question, as in
-  /// `with compose.override.yaml`.
-  boolean confirmsDeployment(String how);
-
-  /// Whether an unusual amount of files may be sent.
-  boolean confirmsUpload();
-
-  /// Whether a new project is to run in its directory on this node.
-  boolean choosesInPlace();
-
-  /// Whether a secret or config gets the data of its file, and loses what a command has set.
-  boolean choosesFile(String object);
+  /// Asks for one of these words; empty after any other answer.
+  Optional<String> choose(List<String> words);
 
   /// What becomes of data that a rename would leave behind.
   DataDecision decideOnData(boolean canKeep);

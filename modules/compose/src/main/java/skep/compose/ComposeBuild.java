@@ -112,7 +112,10 @@ public record ComposeBuild(
 
   private static boolean isStored(ComposeProject project, @Nullable Set<String> variables) {
     return variables != null
-        && variables.stream().anyMatch(name -> project.location().stored().containsKey(name));
+        && variables.stream()
+            .anyMatch(name ->
+                project.location().stored().containsKey(name)
+                    || project.location().kept().all().containsKey(name));
   }
 
   private static @Nullable Set<String> variablesOfSecret(ComposeProject project, ComposeNode use) {

@@ -89,7 +89,8 @@ public final class ComposeProject {
       return plain;
     }
     var stored = options.stored().of(name);
-    if (stored.isEmpty()) {
+    var kept = options.stored().kept(name);
+    if (stored.isEmpty() && kept.all().isEmpty()) {
       return plain;
     }
     return new ComposeProject(
@@ -101,7 +102,7 @@ public final class ComposeProject {
           plain.warnings().stream()
               .filter(warning -> warning.place().equals(ComposeNode.Place.NOWHERE))
               .forEach(warning -> faults.warn(warning.place(), warning.path(), warning.message()));
-          return plain.location.withStored(options.source().environment(), stored, files);
+          return plain.location.withStored(options.source().environment(), stored, kept, files);
         });
   }
 

@@ -67,6 +67,7 @@ public final class ProjectInputs {
             .with("Dependencies", withDependencies)
             .with("Environment", only(needed, source.environment()))
             .with("Stored", only(needed, project.location().stored()))
+            .with("Kept", project.location().kept().only(needed::contains).toValue())
             .with("Files", files(project, needed))
             .with("Unstorable", Value.ofTexts(unstorable(project))));
   }
@@ -141,6 +142,20 @@ public final class ProjectInputs {
     return texts("Stored");
   }
 
+  public KeptValues kept() {
+    return KeptValues.of(document.get("Kept"));
+  }
+
+  /// What the deploying command has noted about the origin of the values; absent if it noted
+  /// nothing.
+  public Value notes() {
+    return document.get("Notes");
+  }
+
+  public ProjectInputs withNotes(Value notes) {
+    return new ProjectInputs(document.with("Notes", notes));
+  }
+
   /// Whether the environment of the first reading gives the variable its value.
   public boolean isFromEnvironment(String name) {
     return document.get("Environment").get(name).isPresent()
@@ -156,8 +171,16 @@ public final class ProjectInputs {
     var winning = new TreeSet<>(document.get("Winning").texts());
     winning.addAll(set.keySet());
     winning.retainAll(stored.keySet());
+    var kept =
+        kept()
+            .only(key ->
+                !set.containsKey(KeptValues.nameOf(key))
+                    && !removed.contains(KeptValues.nameOf(key)));
     return new ProjectInputs(
-        document.with("Stored", fields(stored)).with("Winning", Value.ofTexts(winning)));
+        document
+            .with("Kept", kept.toValue())
+            .with("Stored", fields(stored))
+            .with("Winning", Value.ofTexts(winning)));
   }
 
   /// Repeats the reading, with no file or variable of this machine. Builds are incomplete, and each
@@ -197,7 +220,20 @@ public final class ProjectInputs {
         document.get("Directory").text(),
         document.get("EnvFiles").texts(),
         document.get("Services").texts(),
-        _ -> stored);
+        new SavedVariables(stored, kept()));
+  }
+
+  private record SavedVariables(SortedMap<String, String> stored, KeptValues values)
+      implements ProjectOptions.StoredVariables {
+    @Override
+    public SortedMap<String, String> of(String project) {
+      return stored;
+    }
+
+    @Override
+    public KeptValues kept(String project) {
+      return values;
+    }
   }
 
   private record KeptFiles(SortedMap<String, String> texts, List<String> unstorable)

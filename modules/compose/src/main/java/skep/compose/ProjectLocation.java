@@ -26,7 +26,8 @@ record ProjectLocation(
     Variables variables,
     List<String> envFiles,
     List<String> dotEnvDirectories,
-    SortedMap<String, String> stored) {
+    SortedMap<String, String> stored,
+    KeptValues kept) {
   private static final List<String> DEFAULT_FILES =
       List.of("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml");
   private static final List<String> OVERRIDE_FILES =
@@ -72,16 +73,23 @@ record ProjectLocation(
         variables.inProject(name),
         absolute(current, envFiles),
         List.of(start, directory),
-        new TreeMap<>());
+        new TreeMap<>(),
+        KeptValues.NONE);
   }
 
   /// The same project with stored variables, which rank below `--env-file` and above `.env`. They
   /// are only data: files, name and Compose's own settings stay as they were found without them.
   ProjectLocation withStored(
-      SortedMap<String, String> environment, SortedMap<String, String> given, SourceFiles reader) {
+      SortedMap<String, String> environment,
+      SortedMap<String, String> given,
+      KeptValues kept,
+      SourceFiles reader) {
     var data = new TreeMap<>(given);
     data.keySet().removeIf(ProjectVariables::isSetting);
-    var all = reader.withEnvFiles(new Variables(environment, Dialect.COMPOSE, ""), envFiles, data);
+    var highest = new TreeMap<>(environment);
+    kept.applyTo(highest, "", new Variables(environment, Dialect.COMPOSE, "").over(data));
+    reader.log.definitions(kept.formulas(""));
+    var all = reader.withEnvFiles(new Variables(highest, Dialect.COMPOSE, ""), envFiles, data);
     for (var each : envFiles.isEmpty() ? dotEnvDirectories : List.<String>of()) {
       all = reader.withDotEnv(all, each);
     }
@@ -95,6 +103,7 @@ record ProjectLocation(
             reader.log.overridden.add(key);
           }
         });
+    kept.applyTo(values, "", new Variables(new TreeMap<>(), Dialect.COMPOSE, ""));
     return new ProjectLocation(
         files,
         directory,
@@ -103,7 +112,8 @@ record ProjectLocation(
         new Variables(values, Dialect.COMPOSE, name),
         envFiles,
         dotEnvDirectories,
-        data);
+        data,
+        kept);
   }
 
   String dotEnv() {

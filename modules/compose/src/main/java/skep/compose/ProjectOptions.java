@@ -31,6 +31,10 @@ public record ProjectOptions(
 
     SortedMap<String, String> of(String project);
 
+    default KeptValues kept(String project) {
+      return KeptValues.NONE;
+    }
+
     /// Whether the swarm has a secret or config of this name that belongs to the project. Such an
     /// object is used in place of a missing file.
     ///

@@ -64,8 +64,13 @@ record ServiceEnvironment(
       var shown = files.shown(path);
       var bytes = files.bytes(path, file.place(), key);
       boolean isDotEnv = path.equals(location.dotEnv());
-      var scope = isDotEnv ? "" : ComposePaths.portable(location.directory(), path) + ":";
-      var stored = stored(scope);
+      var prefix = ComposePaths.portable(location.directory(), path) + ":";
+      var scope = isDotEnv ? "" : prefix;
+      var stored = KeptValues.inScope(location.stored(), scope);
+      var kept = KeptValues.inScope(location.kept().all(), prefix).keySet();
+      kept.forEach(
+          name -> files.log.add("services." + serviceName + ".environment." + name, prefix + name));
+      files.log.serviceFile(serviceName, "environment", path, location.kept().formulas(prefix));
       Consumer<String> uses =
           name -> files.log.add("services." + serviceName + ".environment." + name, scope + name);
       files.log.envFiles.add(path);
@@ -74,24 +79,27 @@ record ServiceEnvironment(
       } else {
         stored.keySet().forEach(uses);
       }
-      if (bytes.isEmpty()) {
-        stored.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
-        if (stored.isEmpty() && !file.text("required").equals("false")) {
-          if (isDotEnv) {
-            faults.missingDotEnv();
-          }
-          faults.fault(file.place(), key, "there is no file " + shown);
+      if (bytes.isEmpty()
+          && stored.isEmpty()
+          && kept.isEmpty()
+          && !file.text("required").equals("false")) {
+        if (isDotEnv) {
+          faults.missingDotEnv();
         }
-        continue;
+        faults.fault(file.place(), key, "there is no file " + shown);
       }
+      var content = bytes.orElse(new byte[0]);
+      boolean isRaw = file.text("format").equals("raw");
       // Only Compose's files can have the long form, and they mean Compose's rules by it.
       var read =
-          file.text("format").equals("raw")
-              ? EnvFile.raw(shown, bytes.get(), variables, faults)
+          isRaw
+              ? EnvFile.raw(shown, content, variables, faults)
               : dialect == Dialect.STACK && !(file instanceof Mapping)
-                  ? EnvFile.forStack(shown, bytes.get(), variables, faults)
-                  : EnvFile.read(shown, bytes.get(), known, texts(values), faults);
-      files.log.serviceFile(serviceName, "environment", path, bytes.get());
+                  ? EnvFile.forStack(shown, content, variables, faults)
+                  : EnvFile.read(shown, content, known, texts(values), faults);
+      files.log.serviceFile(serviceName, "environment", path, content);
+      VariableLog.withOrigins(read, path, isRaw ? new byte[0] : content)
+          .forEach((name, it) -> files.log.lines.put(prefix + name, it));
       read.forEach((name, value) -> {
         files.log.given.putIfAbsent(scope + name, new GivenValue(value, path));
         if (!isDotEnv) {
@@ -101,21 +109,11 @@ record ServiceEnvironment(
           files.log.overridden.add(scope + name);
         }
       });
+      location.kept().applyTo(read, prefix, known);
       read.putAll(stored);
       read.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
     }
     return values;
-  }
-
-  /// Returns the stored variables of this scope, with the scope removed from their names.
-  private SortedMap<String, String> stored(String scope) {
-    var found = new TreeMap<String, String>();
-    for (var each : location.stored().entrySet()) {
-      if (each.getKey().lastIndexOf(':') + 1 == scope.length() && each.getKey().startsWith(scope)) {
-        found.put(each.getKey().substring(scope.length()), each.getValue());
-      }
-    }
-    return found;
   }
 
   private Map<String, ComposeNode> fromLabelFiles(

@@ -128,7 +128,7 @@ final class SourceFiles {
       } else {
         log.definitions(bytes.get());
         var read = EnvFile.read(shown(path), bytes.get(), outer, values, faults);
-        read.forEach((name, value) -> given.put(name, new GivenValue(value, path)));
+        given.putAll(VariableLog.withOrigins(read, path, bytes.get()));
         values.putAll(read);
       }
     }

@@ -29,7 +29,7 @@ final class VariableLog {
   /// The services that each one extends.
   private final SortedMap<String, SortedSet<String>> bases = new TreeMap<>();
 
-  /// The paths of `env_file` and `label_file`, by service.
+  /// The paths of `env_file` and `label_file`, by service. An `env_file` may be missing.
   final SortedMap<String, SortedSet<String>> serviceFiles = new TreeMap<>();
 
   /// The services that have the project's `.env` as an `env_file`.
@@ -40,6 +40,9 @@ final class VariableLog {
 
   /// The values from env files, by the names under which the swarm would store them.
   final SortedMap<String, GivenValue> given = new TreeMap<>();
+
+  /// The lines of all services' `env_file` entries, by keys such as `.env:NAME`.
+  final SortedMap<String, GivenValue> lines = new TreeMap<>();
 
   /// Names to which the swarm gives another value than `.env`.
   final SortedSet<String> overridden = new TreeSet<>();
@@ -87,6 +90,20 @@ final class VariableLog {
         add(field, line.name());
       }
     }
+  }
+
+  /// Returns the values that were read from an env file, each with that file and its formula.
+  static SortedMap<String, GivenValue> withOrigins(
+      SortedMap<String, String> values, String path, byte[] file) {
+    var formulas = new TreeMap<String, String>();
+    for (var line : EnvFile.statements(file)) {
+      var names = mentioned(line.text());
+      formulas.put(line.name(), names.isEmpty() || names.contains(line.name()) ? "" : line.text());
+    }
+    var found = new TreeMap<String, GivenValue>();
+    values.forEach((name, value) ->
+        found.put(name, new GivenValue(value, path, formulas.getOrDefault(name, ""))));
+    return found;
   }
 
   void extension(String service, String base) {

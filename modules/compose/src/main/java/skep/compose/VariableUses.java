@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.VariableUse.VariableEffect;
@@ -33,8 +34,21 @@ public final class VariableUses {
   private final SortedMap<String, String> stored = new TreeMap<>();
   private final SortedSet<String> overridden = new TreeSet<>();
 
+  private final LocalValues local;
+  private final KeptValues kept;
+
+  /// The services that read each `env_file`, by its path from the project's directory.
+  private final SortedMap<String, List<String>> readers = new TreeMap<>();
+
+  /// Reads a project for which variables or files may be missing.
+  public static VariableUses leniently(ProjectOptions options) {
+    return new VariableUses(ComposeProject.open(options, Dialect.COMPOSE, _ -> true));
+  }
+
   VariableUses(ComposeProject project) {
     var log = project.log();
+    local = LocalValues.of(project);
+    kept = project.location().kept();
     values.putAll(project.location().variables().values());
     stored.putAll(project.location().stored());
     overridden.addAll(log.overridden);
@@ -47,6 +61,12 @@ public final class VariableUses {
     var name = StackSpecs.serviceName(project.location().name(), key);
     if (log.takingAll.contains(key)) {
       takingAll.put(name, key);
+    }
+    for (var path : log.serviceFiles.getOrDefault(key, new TreeSet<>())) {
+      readers
+          .computeIfAbsent(
+              ComposePaths.portable(project.location().directory(), path), _ -> new ArrayList<>())
+          .add(name);
     }
     log.ofService(key)
         .forEach((field, names) ->
@@ -99,6 +119,33 @@ public final class VariableUses {
     return found;
   }
 
+  /// The stored variables that the project was read with.
+  public SortedMap<String, String> stored() {
+    return new TreeMap<>(stored);
+  }
+
+  public LocalValues local() {
+    return local;
+  }
+
+  /// Whether one of the services needs the value with this key of [KeptValues] once its image
+  /// exists.
+  public boolean isNeeded(String key, Predicate<String> services) {
+    return ProjectVariables.isScoped(key)
+        ? readers.getOrDefault(key.substring(0, key.lastIndexOf(':')), List.of()).stream()
+            .anyMatch(services)
+        : uses.stream()
+            .anyMatch(it ->
+                it.variable().equals(key)
+                    && it.effect() != VariableEffect.BUILD
+                    && services.test(it.service()));
+  }
+
+  /// The fields that kept values may have shaped.
+  public List<VariableUse> shapedByKept() {
+    return uses.stream().filter(use -> kept.all().containsKey(use.variable())).toList();
+  }
+
   /// Whether the service has `.env` as an `env_file`, and so gets every stored variable.
   public boolean takesAll(String service) {
     return takingAll.containsKey(service);
@@ -122,6 +169,7 @@ public final class VariableUses {
   public SortedSet<String> shadowed() {
     var names = new TreeSet<String>();
     uses.forEach(use -> names.add(use.variable()));
+    names.removeAll(kept.all().keySet());
     names.removeIf(name -> !stored.containsKey(name) || stored.get(name).equals(values.get(name)));
     return names;
   }

@@ -16,6 +16,7 @@ public enum StackRead {
   BLOCKED_PORTS("skep/blocked-ports"),
   ORIGINS("skep/stack-origins"),
   VARIABLES("skep/stacks/{id}/variables"),
+  SOURCES("skep/stacks/{id}/sources"),
   KEPT_IMAGES("skep/stacks/{id}/kept-images"),
   WHOAMI("skep/whoami"),
   STATUS("skep/status");

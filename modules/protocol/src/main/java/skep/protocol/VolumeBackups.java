@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.model.Fields;
 import skep.model.ServiceSpec;
 import skep.model.VolumeBackup.BackupSource;
@@ -23,6 +24,9 @@ public final class VolumeBackups {
 
   /// The node sends the repository's {@link BackupSnapshot}s as text, oldest first.
   public static final String LIST = "backup.list";
+
+  /// Parameter of {@link #LIST}: if it is set, a repository that does not exist has no snapshots.
+  public static final String MAY_BE_MISSING = "may-be-missing";
 
   /// Parameter of {@link #LIST}: the id of a snapshot whose size the node is to find out.
   public static final String SIZE_OF = "size-of";
@@ -62,13 +66,17 @@ public final class VolumeBackups {
   /// @param node for a ticket: the node that is to read the repository
   /// @param load for a ticket: how that node loads a dump
   /// @param arguments for `.../restic`: restic's command-line arguments
+  /// @param secrets for a ticket: base64 data by name, which is used in place of the swarm's
+  ///   secrets
   @Json
   public record BackupRequest(
       @Json.Property("Options") SortedMap<String, String> options,
       @Json.Property("Node") String node,
       @Json.Property("Load") Optional<DumpLoad> load,
-      @Json.Property("Arguments") List<String> arguments) {
+      @Json.Property("Arguments") List<String> arguments,
+      @Json.Property("Secrets") SortedMap<String, String> secrets) {
     public BackupRequest {
+      secrets = Fields.map(secrets);
       options = Fields.map(options);
       node = Fields.text(node);
       load = Fields.option(load);
@@ -76,7 +84,12 @@ public final class VolumeBackups {
     }
 
     public static BackupRequest of(SortedMap<String, String> options, String node) {
-      return new BackupRequest(options, node, Optional.empty(), List.of());
+      return new BackupRequest(options, node, Optional.empty(), List.of(), new TreeMap<>());
+    }
+
+    @Override
+    public String toString() {
+      return "BackupRequest[" + node + "]";
     }
   }
 

@@ -100,7 +100,10 @@ public final class ProjectBackupCommand {
         // With -p, the files here may be those of another project.
         var _ =
             OriginGuard.check(
-                context, Confirmation.ofOrigin(arguments), project.stack(), project.given());
+                context,
+                Confirmation.ofOrigin(context, arguments),
+                project.stack(),
+                project.given());
       }
       var file = new SetupFile(project.name().options());
       return new BackupSetup(context, volumes, file).run(arguments, inFiles(project));

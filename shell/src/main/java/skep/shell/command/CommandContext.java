@@ -28,6 +28,10 @@ public record CommandContext(
     ContextListener listener,
     CommandResult result)
     implements ProjectContext {
+  /// Set by the script of the plugin for `docker compose`, to the address of the Engine that
+  /// Docker's client would use.
+  public static final String PLUGIN_VARIABLE = "SKEP_PLUGIN_ENGINE";
+
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
 
   /// For a command after which nothing goes on.
@@ -47,6 +51,11 @@ public record CommandContext(
         release,
         ContextListener.NONE,
         new CommandResult());
+  }
+
+  /// Whether Docker's client runs this command as `docker compose`.
+  public boolean isDockerPlugin() {
+    return environment().containsKey(PLUGIN_VARIABLE);
   }
 
   /// The same command with another place for its output.

@@ -83,12 +83,17 @@ public final class Confirmation {
     return new UserError(Exit.NEEDS_CONFIRMATION, why + "; nothing was changed", "");
   }
 
-  public static OriginOptions ofOrigin(Arguments arguments) {
+  public static OriginOptions ofOrigin(CommandContext context, Arguments arguments) {
+    var environment = context.environment();
+    boolean namesProject =
+        arguments.untracked().has("--project-name")
+            || environment.containsKey("COMPOSE_PROJECT_NAME");
     return new OriginOptions(
         arguments.command().fullName(),
         arguments.parsed(ORIGIN.name(), name -> name),
         arguments.isOn(DryRunFlag.NAME),
         arguments.isOn("--yes"),
+        (namesProject && context.listener().hasNamedSwarm()) || context.isDockerPlugin(),
         arguments.isOn("--volumes"),
         arguments.command().option("--project-name").isPresent());
   }

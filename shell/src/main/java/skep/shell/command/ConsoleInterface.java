@@ -59,31 +59,13 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
-  public boolean confirmsOrigin(String command, String stack, String swarm) {
-    return confirms("Run `%s` from here on %s in %s?".formatted(command, stack, swarm));
+  public Optional<String> choose(List<String> words) {
+    flush();
+    return Optional.of(word("Type \"%s\": ".formatted(String.join("\" or \"", words))))
+        .filter(words::contains);
   }
 
   @Override
-  public boolean confirmsDeployment(String how) {
-    return confirms("Deploy %s?".formatted(how));
-  }
-
-  @Override
-  public boolean confirmsUpload() {
-    return confirms("Send them?");
-  }
-
-  @Override
-  public boolean choosesInPlace() {
-    return confirms("Run it in place?");
-  }
-
-  @Override
-  public boolean choosesFile(String object) {
-    return confirms("Use the file for %s? Otherwise the swarm's data stays.".formatted(object));
-  }
-
-  /// Asks a question whose default is no.
   public boolean confirms(String question) {
     flush();
     console.table().ifPresent(LiveTable::erase);

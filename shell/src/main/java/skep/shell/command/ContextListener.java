@@ -5,6 +5,11 @@ package skep.shell.command;
 public interface ContextListener {
   ContextListener NONE = new ContextListener() {};
 
+  /// Whether a flag, a variable or `use` has named the command's swarm.
+  default boolean hasNamedSwarm() {
+    return false;
+  }
+
   /// The context was created or changed.
   default void contextWritten(String name) {}
 

@@ -64,7 +64,7 @@ record ComposeDeploy(ComposeStack stack, UpRun run) {
                 !arguments.isOn("--build"),
                 overrides,
                 visitors);
-    return DockerPlugin.isActive(stack.context()) && options.site() == SiteWish.UNSTATED
+    return stack.context().isDockerPlugin() && options.site() == SiteWish.UNSTATED
         ? options.withSite(SiteWish.AS_COMPOSE)
         : options;
   }

@@ -79,7 +79,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     }
     var _ = ComposeArguments.choice(arguments, "--rmi", "local", "all");
     var stack = ComposeStack.open(context, arguments, arguments.positionals());
-    if (DockerPlugin.isActive(context)
+    if (context.isDockerPlugin()
         && !arguments.isOn(ProjectRemains.PURGE.name())
         && OriginList.site(context, stack.name()).isPresent()) {
       // As in Compose, nothing is asked. The origin has been checked without this flag.
@@ -97,7 +97,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
   private static List<Service> whole(ComposeStack stack) {
     var arguments = stack.arguments();
     var known = stack.files().complete().get("services");
-    if (!DockerPlugin.isActive(stack.context()) || arguments.isOn(ProjectRemains.PURGE.name())) {
+    if (!stack.context().isDockerPlugin() || arguments.isOn(ProjectRemains.PURGE.name())) {
       return stack.deployed();
     }
     return stack.selected().stream()

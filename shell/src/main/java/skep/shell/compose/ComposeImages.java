@@ -172,7 +172,7 @@ final class ComposeImages {
   /// Empty unless the project runs in place on this node, or `docker compose up` would run it so.
   static Optional<HostEngine> host(ComposeStack stack) {
     var context = stack.context();
-    if (DockerPlugin.isActive(context)) {
+    if (context.isDockerPlugin()) {
       return HostEngine.find(context);
     }
     return OriginList.site(context, stack.name())

@@ -86,7 +86,7 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments, boolean isPlugin
       throw FileFaults.refused(context, e);
     }
     FileFaults.warn(context, config.warnings());
-    var text = new ConfigPrinter(config, arguments, DockerPlugin.isActive(context)).text();
+    var text = new ConfigPrinter(config, arguments, context.isDockerPlugin()).text();
     var file = arguments.text("--output");
     if (arguments.isOn("--quiet")) {
       return Exit.OK;

@@ -13,32 +13,26 @@ import skep.shell.project.UpFlags;
 /// What `skep compose` does differently when Docker's client runs it as `docker compose`. Scripts
 /// for that expect the project to be on this host, so whatever is not is refused.
 final class DockerPlugin {
-  /// Set by the plugin's script, to the address of the Engine that Docker's client would use.
-  static final String VARIABLE = "SKEP_PLUGIN_ENGINE";
 
   private DockerPlugin() {}
 
-  static boolean isActive(CommandContext context) {
-    return context.environment().containsKey(VARIABLE);
-  }
-
   /// Each command outlasts a restart of the daemon, as only those that deploy do otherwise.
   static CommandContext retrying(CommandContext context, Arguments arguments) {
-    return isActive(context) ? context.retrying(arguments) : context;
+    return context.isDockerPlugin() ? context.retrying(arguments) : context;
   }
 
   /// Returns once this node can carry out the command.
   ///
   /// @throws UserError if the command would work on another host than the script's other commands
   static void requireNode(CommandContext context, Command command) {
-    if (!isActive(context)) {
+    if (!context.isDockerPlugin()) {
       return;
     }
     PluginSignal.watch(context.environment());
     if (List.of("config", "version").contains(command.path().getLast())) {
       return;
     }
-    var engine = context.environment().getOrDefault(VARIABLE, "");
+    var engine = context.environment().getOrDefault(CommandContext.PLUGIN_VARIABLE, "");
     if (!isOfHost(engine)) {
       throw new UserError(
           Exit.FAILED,
@@ -67,7 +61,7 @@ final class DockerPlugin {
   ///   that does not run in place on this node
   static void requireOwn(ComposeStack stack) {
     var context = stack.context();
-    if (!isActive(context)) {
+    if (!context.isDockerPlugin()) {
       return;
     }
     var here = new ThisNode(context);

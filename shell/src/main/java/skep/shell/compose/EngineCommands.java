@@ -145,9 +145,7 @@ final class EngineCommands {
     } else if (here.filter(node -> site.stream().allMatch(it -> it.nodeId().equals(node.id())))
         .isEmpty()) {
       problem = stack.name() + site.map(it -> " runs in " + it.text()).orElse(" is not deployed");
-    } else if (!DockerPlugin.isActive(context)
-        && !engine.isEmpty()
-        && !DockerPlugin.isOfHost(engine)) {
+    } else if (!context.isDockerPlugin() && !engine.isEmpty() && !DockerPlugin.isOfHost(engine)) {
       problem = "DOCKER_HOST leads to " + engine;
     } else {
       return stack;
@@ -299,8 +297,8 @@ final class EngineCommands {
       UnaryOperator<Subprocess> streams,
       Consumer<String> lines) {
     var words = new ArrayList<>(List.of("docker"));
-    if (DockerPlugin.isActive(context)) {
-      words.add("--host=" + context.environment().get(DockerPlugin.VARIABLE));
+    if (context.isDockerPlugin()) {
+      words.add("--host=" + context.environment().get(CommandContext.PLUGIN_VARIABLE));
     }
     words.addAll(line);
     context.ui().flush();

@@ -80,7 +80,7 @@ final class PluginInstall {
     engine=$("${docker:-docker}" $flags context inspect --format '{{.Endpoints.docker.Host}}' </dev/null)
     %2$s=$engine SKEP_CONTEXT=default exec %3$s compose "$@"
     """
-        .formatted(version, DockerPlugin.VARIABLE, program);
+        .formatted(version, CommandContext.PLUGIN_VARIABLE, program);
   }
 
   private PluginInstall() {}

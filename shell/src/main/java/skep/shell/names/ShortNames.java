@@ -167,7 +167,8 @@ public final class ShortNames {
         .ifPresent(directory ->
             OriginGuard.check(
                 context,
-                Confirmation.ofOrigin(resolved.with(flag, given.getOrDefault(true, List.of()))),
+                Confirmation.ofOrigin(
+                    context, resolved.with(flag, given.getOrDefault(true, List.of()))),
                 stack,
                 directory));
     return resolved.with(flag, given.getOrDefault(false, List.of()));

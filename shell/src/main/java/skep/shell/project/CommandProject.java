@@ -43,7 +43,7 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
     return new CommandProject(
         given,
         name,
-        OriginGuard.check(context, Confirmation.ofOrigin(arguments), name.stack(), given));
+        OriginGuard.check(context, Confirmation.ofOrigin(context, arguments), name.stack(), given));
   }
 
   /// Requests what most commands read of a project that has not been renamed.
@@ -58,7 +58,10 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
   public static UpTarget target(CommandContext context, Arguments arguments, ProjectOptions given)
       throws ComposeException {
     return new UpTarget(
-        context, given, Confirmation.ofOrigin(arguments), arguments.isOn(UpFlags.KEEP_DATA.name()));
+        context,
+        given,
+        Confirmation.ofOrigin(context, arguments),
+        arguments.isOn(UpFlags.KEEP_DATA.name()));
   }
 
   public static CommandProject of(UpTarget target) {

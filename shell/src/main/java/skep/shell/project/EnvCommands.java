@@ -4,9 +4,11 @@ import static skep.shell.command.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -27,6 +29,7 @@ import skep.shell.output.OutputFlags;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
+import skep.text.Value;
 
 /// `skep env ...`: the variables that the swarm keeps for a project. No message repeats an argument
 /// that may be a value.
@@ -191,11 +194,22 @@ public final class EnvCommands {
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var project = DeployedProject.read(context, stack(context, arguments));
-    var values = project.variables().values();
-    var listing =
+    var kept = project.kept();
+    var values = new TreeMap<>(project.variables().values());
+    kept.forEach((name, it) -> values.put(name, it.value()));
+    Function<String, String> source =
+        name ->
+            Optional.ofNullable(kept.get(name))
+                .map(it -> it.file().isEmpty() ? "the environment" : it.file())
+                .orElse("");
+    var names =
         Listing.of(values.keySet())
             .column("Name", name -> name)
             .column("UsedBy", "USED BY", name -> String.join(", ", project.usersOf(name)));
+    var listing =
+        kept.isEmpty()
+            ? names.field("KeptFrom", _ -> Value.of(""))
+            : names.column("KeptFrom", "KEPT FROM", source);
     OutputFlags.list(
         context,
         arguments,

@@ -68,7 +68,13 @@ public final class UpCommand {
             flag(
                 "--yes",
                 "-y",
-                "Do not ask about the files to deploy, or about a failed release's images"))
+                "Do not ask about the directory, the files or the commits to deploy; answers no question about a value or data"))
+        .group(
+            "Options that answer questions about values",
+            UpFlags.CHANGE_VALUE,
+            UpFlags.KEEP_VALUE,
+            UpFlags.USE_FILE,
+            UpFlags.USE_STORED)
         .group(
             "Options for previews and renames",
             Option.value(
@@ -90,6 +96,7 @@ public final class UpCommand {
             UpFlags.USE_DIRECTORY)
         .group(
             "Options for restoring from backups",
+            UpFlags.EMPTY_VOLUME,
             flag(
                 "--restore",
                 "",
@@ -123,8 +130,6 @@ public final class UpCommand {
                 "",
                 "Drop the services' settings that were set by command and are not in the files"),
             Option.many("--send", "Also send the files at this path that git does not track"),
-            UpFlags.USE_FILE,
-            UpFlags.USE_STORED,
             flag("--wait", "", "Wait until the services run (the default)").withoutEffect(),
             StackDeploy.REGISTRY_AUTH)
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")

@@ -1,6 +1,8 @@
 package skep.shell.project;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +11,7 @@ import skep.common.UserError;
 import skep.common.UserInterface.DataDecision;
 import skep.core.deployments.VisitorTerms;
 import skep.model.CanaryRule;
+import skep.project.env.ValueGuard.ValueOptions;
 import skep.project.files.ProjectFiles.FileOptions;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.up.UpOptions;
@@ -19,6 +22,7 @@ import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpOptions.SiteWish;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.shell.flags.TimeFlag;
 import skep.shell.stack.StackDeploy;
 import skep.shell.waits.ClusterWaits;
@@ -47,21 +51,33 @@ public record UpFlags(
   public static final Option KEEP_DATA =
       Option.flag("--keep-data", "", "After a rename, go on with the data that a path had");
   public static final Option START_EMPTY =
-      Option.flag("--start-empty", "", "After a rename, start with new volumes; the old ones stay");
+      Option.flag(
+          "--start-empty",
+          "",
+          "Start new volumes empty, after a rename or beside their backups; deletes nothing");
   public static final Option NO_BACKUPS =
       Option.flag(
           "--no-backups",
           "",
           "Deploy a copy, such as a preview, without the files' backup settings");
 
-  static final Option USE_FILE =
+  public static final Option EMPTY_VOLUME =
+      Option.many(
+          "--empty-volume",
+          "Start this volume empty, although its repository has a backup of it or cannot be read");
+  public static final Option KEEP_VALUE =
+      Option.many("--keep-value", "Keep the swarm's value of this variable where `up` would ask");
+  public static final Option CHANGE_VALUE =
+      Option.many(
+          "--change-value", "Give this variable the value that this run has for it, or none");
+  public static final Option USE_FILE =
       Option.many(
           "--use-file",
-          "Give this secret or config its file's data, although a command has set other data");
-  static final Option USE_STORED =
+          "Give this secret or config its file's data, although a command or another checkout has set other data");
+  public static final Option USE_STORED =
       Option.many(
           "--use-stored",
-          "Keep the data that a command has set for this secret or config, although its file has changed");
+          "Keep the swarm's data of this secret or config, although its file has other data");
 
   public static final Option IN_PLACE =
       Option.flag(
@@ -96,6 +112,7 @@ public record UpFlags(
     exclude(KEEP_DATA.name(), START_EMPTY.name());
     boolean isDry = arguments.isOn("--dry-run");
     boolean isCompose = arguments.command().path().contains("compose");
+    var images = images(reuses, environment);
     return new UpOptions(
         named,
         !arguments.isOn("--no-deps"),
@@ -107,11 +124,12 @@ public record UpFlags(
         ClusterWaits.isOverridden(arguments),
         arguments.isOn(NO_BACKUPS.name()),
         arguments.isOn("--share-data"),
-        !isCompose,
+        isCompose,
         data(),
-        new FileChoices(
-            arguments.texts(USE_FILE.name()), arguments.texts(USE_STORED.name()), !isCompose),
-        images(reuses, environment),
+        arguments.texts(EMPTY_VOLUME.name()),
+        values(images, environment, isDry),
+        new FileChoices(arguments.texts(USE_FILE.name()), arguments.texts(USE_STORED.name())),
+        images,
         new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send")),
         site(),
         restore(isDry),
@@ -162,6 +180,22 @@ public record UpFlags(
       return SiteWish.IN_PLACE;
     }
     return arguments.isOn(NO_IN_PLACE.name()) ? SiteWish.NOT_IN_PLACE : SiteWish.UNSTATED;
+  }
+
+  private ValueOptions values(ImageOptions images, Map<String, String> environment, boolean isDry) {
+    var kept = arguments.texts(KEEP_VALUE.name());
+    var changed = new ArrayList<>(arguments.texts(CHANGE_VALUE.name()));
+    if (!Collections.disjoint(kept, changed)) {
+      throw UserError.usage(
+          "--keep-value and --change-value name the same variable", "use one of them");
+    }
+    changed.addAll(arguments.texts("--restore-skip"));
+    return new ValueOptions(
+        kept,
+        changed,
+        !arguments.isOn("--restore") && !environment.containsKey(CommandContext.PLUGIN_VARIABLE),
+        images.builds() && !images.reuses() && images.source().isEmpty(),
+        isDry);
   }
 
   private DataDecision data() {

@@ -211,14 +211,14 @@ public record RevisionCommands(String noun) {
     if (isRelease) {
       warnOfVariables(context, name, Optional.of(number));
     }
-    boolean asks = !arguments.isOn("--dry-run");
-    if (!asks) {
+    boolean isDry = arguments.isOn("--dry-run");
+    if (isDry) {
       new ReleaseReport(context).dryRun(ReleaseReport.services(preview));
     }
     revisions.stream()
         // A release that was taken back has the services of the one before it.
         .filter(revision -> revision.number() == number && !restoresSuccess(revision, revisions))
-        .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
+        .forEach(it -> FailedRelease.confirm(context, name, it, isDry, arguments.isOn("--yes")));
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
     var write = new StackWrite(api.rollback(number, timeout, isPlain), Value.nothing());
     var changes =

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.common.BackupsApi;
 import skep.common.Exit;
@@ -56,7 +57,7 @@ final class ResticCommand {
     var client = options.isEmpty() ? named.planOwner() : named;
     var words = arguments.positionals().stream().skip(1).dropWhile("--"::equals).toList();
     var input = input(context, words);
-    var asked = new BackupRequest(options, "", Optional.empty(), words);
+    var asked = new BackupRequest(options, "", Optional.empty(), words, new TreeMap<>());
     var id = context.send(BackupsApi.restic(client.volume(), asked)).runId();
     Supplier<Optional<BackupRun>> run =
         () -> StaleReads.refused(client::stored).run().filter(it -> it.id().equals(id));

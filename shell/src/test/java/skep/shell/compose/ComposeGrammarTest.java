@@ -18,6 +18,7 @@ import skep.base.text.ShellWords;
 import skep.shell.Commands;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.command.CommandContext;
 import skep.text.JsonText;
 
 /// What `skep compose` does without a swarm: its words, and `config`.
@@ -209,7 +210,8 @@ final class ComposeGrammarTest {
     BiFunction<String, String, String> config =
         (port, flags) ->
             Run.in(
-                    Map.of("PWD", directory.toString(), DockerPlugin.VARIABLE, "", "P", port),
+                    Map.of(
+                        "PWD", directory.toString(), CommandContext.PLUGIN_VARIABLE, "", "P", port),
                     new FakeApi(),
                     "compose config " + flags)
                 .exits(0)

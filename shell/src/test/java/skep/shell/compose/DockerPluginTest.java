@@ -19,6 +19,7 @@ import skep.base.Subprocess;
 import skep.base.text.ShellWords;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.command.CommandContext;
 
 /// `skep compose install`, and its script under Docker's real client. A stand-in for skep prints
 /// what it gets.
@@ -109,7 +110,7 @@ final class DockerPluginTest {
         "unix:///run/user/1000/docker.sock"
       })
   void another_engine_is_refused_and_the_version_is_still_told(String engine) {
-    var variables = Map.of("HOME", home.toString(), DockerPlugin.VARIABLE, engine);
+    var variables = Map.of("HOME", home.toString(), CommandContext.PLUGIN_VARIABLE, engine);
 
     assertThat(Run.in(variables, new FakeApi(), "compose up -d").exits(1).err())
         .contains("works only with the Engine of this host");

@@ -33,7 +33,7 @@ final class PluginWaitTest {
   }
 
   private Run docker(String line) {
-    return Run.in(Map.of(DockerPlugin.VARIABLE, "unix:///run/docker.sock"), api, line);
+    return Run.in(Map.of(CommandContext.PLUGIN_VARIABLE, "unix:///run/docker.sock"), api, line);
   }
 
   private CommandContext withService() {

@@ -69,7 +69,8 @@ final class OriginsTest {
     in("blog/deploy", UP, "n").exits(9);
     in("blog/deploy", UP + " --confirm blog").exits(9);
     assertThat(in("blog/deploy", UP + " --dry-run").exits(0).err()).startsWith("warning: stack");
-    assertThat(in("copy/deploy", UP).exits(0).err()).contains("warning:", "(outside git)");
+    assertThat(in("copy/deploy", UP).exits(9).err()).contains("(outside git)", "--confirm deploy");
+    in("copy/deploy", UP + " --yes").exits(0);
     in("copy/deploy", UP, "").exits(9);
     in("blog/deploy", UP).exits(9);
     in("shop/deploy", version).prints(before);
@@ -213,7 +214,8 @@ final class OriginsTest {
     }
 
     in("mail", UP, "no").exits(9);
-    assertThat(in("mail", UP).exits(0).err()).contains("mail last went to swarm prod");
+    assertThat(in("mail", UP).exits(9).err()).contains("mail last went to swarm prod");
+    in("mail", UP + " --yes").exits(0);
     in("mail", UP, "no").exits(0).complains("");
   }
 }

@@ -61,7 +61,7 @@ final class LiveTableMotionTest implements Console.Keyboard {
 
   @Test
   void the_table_stays_away_while_a_question_is_open() {
-    whileSending(live -> assertThat(live.ui().confirmsUpload()).isTrue());
+    whileSending(live -> assertThat(live.ui().confirms("Send them?")).isTrue());
   }
 
   @Override

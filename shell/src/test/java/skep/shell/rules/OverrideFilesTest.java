@@ -19,7 +19,7 @@ import skep.shell.Run;
 final class OverrideFilesTest {
   private static final String OVERRIDE = "compose.override.yaml";
   private static final String HINT =
-      "hint:  to leave it out, add -f compose.yaml, or rename the file\n";
+      "hint:  without --dry-run, the command would ask; to leave it out, add -f compose.yaml, or rename the file; to deploy it, add --yes\n";
   private static final String FIRST =
       "warning: this release includes compose.override.yaml, which often has settings for development\n"
           + HINT;
@@ -54,9 +54,11 @@ final class OverrideFilesTest {
   }
 
   @Test
-  void in_a_script_it_warns_once_and_then_names_the_file() {
+  void in_a_script_it_stops_until_a_flag_agrees_and_then_names_the_file() {
     skep("up --dry-run").exits(0).complains(FIRST);
-    skep("up").exits(0).complains(FIRST);
+    assertThat(skep("up").exits(9).err()).contains(OVERRIDE, "nothing was changed", "add --yes");
+    assertThat(swarm.state().services()).isEmpty();
+    skep("up --yes").exits(0);
     skep("up").exits(0).complains(USED);
 
     assertThat(runsDebug()).isTrue();
@@ -87,7 +89,10 @@ final class OverrideFilesTest {
   @Test
   void a_rollback_makes_the_file_new_again() {
     skep("up -f compose.yaml").exits(0);
-    skep("up").exits(0).complains(NEW);
+    skep("up").exits(9);
+    skep("compose up -d").exits(9);
+    assertThat(runsDebug()).isFalse();
+    skep("up --yes").exits(0);
     skep("rollback").exits(0);
     assertThat(runsDebug()).isFalse();
 
@@ -98,12 +103,29 @@ final class OverrideFilesTest {
   void the_file_stays_known_through_env_set_and_is_new_after_down() throws IOException {
     project.compose(
         "services: {web: {<<: *base, environment: {A: '${A:-}'}, volumes: ['d:/d']}}\nvolumes: {d: {}}");
-    skep("up").exits(0);
+    skep("up --yes").exits(0);
     skep("env set A=1").exits(0);
     skep("up --dry-run").exits(0).complains(USED);
     skep("down").exits(0);
 
     skep("up --dry-run").exits(0).complains(FIRST);
+  }
+
+  @Test
+  void a_file_of_the_running_release_is_not_left_out_by_omission() throws IOException {
+    Files.move(project.path().resolve(OVERRIDE), project.path().resolve("production.yaml"));
+    skep("up -f compose.yaml -f production.yaml").exits(0);
+
+    assertThat(skep("up").exits(9).err()).contains("includes production.yaml", "-f compose.yaml");
+    Files.delete(project.path().resolve("production.yaml"));
+    skep("up").exits(9);
+    assertThat(runsDebug()).isTrue();
+
+    skep("up -f compose.yaml").exits(0);
+    assertThat(runsDebug()).isFalse();
+    Files.move(
+        project.path().resolve("compose.yaml"), project.path().resolve("docker-compose.yml"));
+    skep("up").exits(0);
   }
 
   @Test

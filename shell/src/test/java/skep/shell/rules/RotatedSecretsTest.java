@@ -109,7 +109,7 @@ final class RotatedSecretsTest {
 
     assertThat(run("up --yes").exits(9).err())
         .contains("`--use-file shop_key`", "`--use-stored shop_key`", "nothing was changed");
-    assertThat(output(run("up --dry-run"))).contains("`up` would ask");
+    assertThat(output(run("up --dry-run"))).contains("the command would ask");
     assertThat(swarm.container("shop_web").variable("LEVEL")).contains("1");
 
     run("up --use-stored key").exits(0);

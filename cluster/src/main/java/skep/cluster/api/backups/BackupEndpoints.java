@@ -168,7 +168,7 @@ public final class BackupEndpoints {
     try {
       new BackupSources(new VolumeFacts(state)).able(node.id(), node.name());
       var model = given.load().map(load -> new RestoreModels(state).of(load, node.id()));
-      access = ModelJson.write(RepositorySecrets.access(state, repository, model));
+      access = ModelJson.write(RepositorySecrets.access(state, repository, model, given.secrets()));
     } catch (BackupObstacle e) {
       throw refused(e);
     }

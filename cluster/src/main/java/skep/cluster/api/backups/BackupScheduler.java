@@ -2,6 +2,7 @@ package skep.cluster.api.backups;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -113,7 +114,10 @@ public final class BackupScheduler {
               backup.id(),
               run,
               RepositorySecrets.access(
-                  state, run.plan().repository(), new RestoreModels(state).of(backup.id(), run)),
+                  state,
+                  run.plan().repository(),
+                  new RestoreModels(state).of(backup.id(), run),
+                  Map.of()),
               state.cluster().map(Cluster::id).orElseThrow(),
               BackupRuns.mayCreateRepository(backup, run),
               RetentionGuard.forOrder(new VolumeFacts(state), backup),

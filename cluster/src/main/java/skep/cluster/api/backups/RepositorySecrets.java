@@ -2,6 +2,8 @@ package skep.cluster.api.backups;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.core.store.ClusterState;
@@ -19,14 +21,22 @@ final class RepositorySecrets {
 
   private RepositorySecrets() {}
 
+  /// @param given base64 data by name, which wins over the stored secrets
   static RepositoryAccess access(
-      ClusterState state, BackupRepository repository, Optional<ScratchModel> model)
+      ClusterState state,
+      BackupRepository repository,
+      Optional<ScratchModel> model,
+      Map<String, String> given)
       throws BackupObstacle {
-    BackupRuns.requireSecrets(state, repository);
+    BackupRuns.requireSecrets(
+        state, repository.secretNames().stream().filter(name -> !given.containsKey(name)).toList());
     var secrets = new TreeMap<String, String>();
     for (var name : repository.secretNames()) {
       var id = state.ids(Secret.KIND).getOrDefault(name, "");
-      var bytes = state.object(Secret.KIND, id).orElseThrow().spec().bytes();
+      var bytes =
+          given.containsKey(name)
+              ? Base64.getDecoder().decode(given.get(name))
+              : state.object(Secret.KIND, id).orElseThrow().spec().bytes();
       var text = new String(bytes, UTF_8);
       if (bytes.length > BYTES_MAX || text.contains("\uFFFD") || text.contains("\0")) {
         throw new BackupObstacle(

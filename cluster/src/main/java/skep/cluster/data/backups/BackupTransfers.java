@@ -139,10 +139,12 @@ record BackupTransfers(
   }
 
   /// @param sizeOf id of the snapshot that must have a size; empty: none
-  void list(RepositoryAccess access, String sizeOf, TransferStream stream) throws IOException {
+  void list(RepositoryAccess access, String sizeOf, boolean mayBeMissing, TransferStream stream)
+      throws IOException {
     var restic = restic(access);
     var all = new ArrayList<BackupSnapshot>();
-    for (var snapshot : restic.snapshots()) {
+    for (var snapshot :
+        mayBeMissing && !restic.exists() ? List.<BackupSnapshot>of() : restic.snapshots()) {
       all.add(snapshot.id().equals(sizeOf) ? restic.withSize(snapshot) : snapshot);
     }
     stream.writeText(ModelJson.write(List.copyOf(all)));

@@ -87,7 +87,11 @@ public final class NodeBackups implements AutoCloseable {
     transfers.accept(
         VolumeBackups.LIST,
         watched((grant, stream) ->
-            served.list(redeem(grant), grant.param(VolumeBackups.SIZE_OF), stream)));
+            served.list(
+                redeem(grant),
+                grant.param(VolumeBackups.SIZE_OF),
+                !grant.param(VolumeBackups.MAY_BE_MISSING).isEmpty(),
+                stream)));
     transfers.accept(
         VolumeBackups.RESTORE, watched((grant, stream) -> served.restore(redeem(grant), stream)));
     transfers.accept(

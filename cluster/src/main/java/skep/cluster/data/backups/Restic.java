@@ -177,6 +177,17 @@ final class Restic {
     require("create", limited(List.of("init"), CREATE_LIMIT));
   }
 
+  /// Whether the repository has been created.
+  ///
+  /// @throws IOException if it cannot be opened for another reason
+  boolean exists() throws IOException {
+    var exit = limited(List.of("cat", "config", "--no-lock"), openLimit);
+    if (exit.code() != 0 && !isMissing(exit)) {
+      throw failure("open", exit);
+    }
+    return exit.code() == 0;
+  }
+
   /// Finds a wrong address or key within seconds. A directory fails at once anyway.
   private ProgramExit contact() throws IOException {
     return commands.access().repository().isDirectory()

@@ -145,7 +145,7 @@ public final class BackupRequests {
 
   private VolumeBackup planned(VolumeBackup backup, BackupPlan plan) throws BackupObstacle {
     requireNoLabels(backup);
-    BackupRuns.requireSecrets(draft.state(), plan.repository());
+    BackupRuns.requireSecrets(draft.state(), plan.repository().secretNames());
     var name = backup.id();
     if (facts.storage(name) == Storage.SHARED) {
       throw new BackupObstacle(

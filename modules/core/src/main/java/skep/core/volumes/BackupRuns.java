@@ -3,6 +3,7 @@ package skep.core.volumes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,6 @@ import skep.core.members.Member;
 import skep.core.store.ClusterState;
 import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.model.BackupPlan;
-import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.BackupRunBuilder;
@@ -137,7 +137,7 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
 
   /// A new run.
   public BackupRun run(String volume, BackupPlan plan, boolean isPlanned) throws BackupObstacle {
-    requireSecrets(facts.state(), plan.repository());
+    requireSecrets(facts.state(), plan.repository().secretNames());
     var source = new BackupSources(facts).find(volume, plan, true);
     var behind = memberBehind(volume);
     if (behind.isPresent()) {
@@ -156,7 +156,7 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
   /// A run in which a client uses restic with the plan's repository.
   public BackupRun resticRun(String volume, BackupPlan plan, List<String> arguments)
       throws BackupObstacle {
-    requireSecrets(facts.state(), plan.repository());
+    requireSecrets(facts.state(), plan.repository().secretNames());
     var source = new BackupSources(facts).find(volume, plan, false);
     return new BackupRun(
         ids.get(), plan, false, source, now, "", Optional.empty(), Optional.of(arguments));
@@ -172,9 +172,9 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
         .filter(member -> !member.isHealthy());
   }
 
-  public static void requireSecrets(ClusterState state, BackupRepository repository)
+  public static void requireSecrets(ClusterState state, Collection<String> names)
       throws BackupObstacle {
-    for (var name : repository.secretNames()) {
+    for (var name : names) {
       if (!state.ids(Secret.KIND).containsKey(name)) {
         throw new BackupObstacle(
             "secret %1$s not found; create it with `skep secret create %1$s FILE`".formatted(name));

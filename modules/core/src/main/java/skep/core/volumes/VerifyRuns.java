@@ -39,7 +39,7 @@ public record VerifyRuns(BackupRuns runs) {
   public BackupRun run(String volume, BackupPlan plan, VerifyPlan verify, boolean isPlanned)
       throws BackupObstacle {
     var facts = runs.facts();
-    BackupRuns.requireSecrets(facts.state(), plan.repository());
+    BackupRuns.requireSecrets(facts.state(), plan.repository().secretNames());
     var source = new BackupSources(facts).find(volume, plan, false);
     var job =
         verify.command().isEmpty() && plan.loadCommand().isEmpty()

@@ -62,17 +62,23 @@ public final class DataGuard {
     inFiles.addAll(app.omitted());
   }
 
+  /// Reads the project under the name that the options give it.
+  @FunctionalInterface
+  public interface ProjectReader {
+    ComposeApp read(ProjectOptions options) throws ComposeException;
+  }
+
   /// Reads the project as the stack that has its data, and asks if that is not clear.
   ///
   /// @throws UserError with exit code 9 if a renamed project would start empty
   public static DataGuard open(
-      PlanContext context, DataChoice choice, ProjectOptions options, boolean withDependencies)
+      PlanContext context, DataChoice choice, ProjectOptions options, ProjectReader reader)
       throws ComposeException {
     var name = new ProjectName(context, options);
     // Faults of the files are reported also without a swarm.
     ComposeApp app;
     try {
-      app = ComposeApp.read(name.options(), withDependencies);
+      app = reader.read(name.options());
     } catch (ComposeException e) {
       // The variables that the files require may be stored under an earlier name.
       var first = name.stack();
@@ -80,13 +86,13 @@ public final class DataGuard {
       if (name.stack().equals(first)) {
         throw e;
       }
-      app = ComposeApp.read(name.options(), withDependencies);
+      app = reader.read(name.options());
     }
     var swarm = VolumeCensus.read(context);
     name.follow(swarm);
     name.askIfRenamed(choice, swarm, app);
     if (!name.stack().equals(app.name())) {
-      app = ComposeApp.read(name.options(), withDependencies);
+      app = reader.read(name.options());
     }
     return new DataGuard(context, choice, name, swarm, app);
   }

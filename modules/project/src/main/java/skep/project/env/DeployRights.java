@@ -176,7 +176,10 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
   }
 
   private List<VariableUse> ofDeployers() {
-    return app.variables().shapedByStored().stream().filter(it -> author(it).isPresent()).toList();
+    return Stream.concat(
+            app.variables().shapedByStored().stream(), app.variables().shapedByKept().stream())
+        .filter(it -> author(it).isPresent())
+        .toList();
   }
 
   private Optional<String> author(VariableUse use) {

@@ -14,11 +14,14 @@ import skep.common.ServicesApi;
 import skep.common.StacksApi;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.GivenValue;
+import skep.compose.KeptValues;
 import skep.compose.ProjectInputs;
 import skep.compose.VariableUse;
 import skep.compose.VariableUse.VariableEffect;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
+import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.project.stack.SpecJson;
 import skep.text.Value;
@@ -37,7 +40,16 @@ public record DeployedProject(
   /// The services that have one source.
   ///
   /// @param app what `inputs` give
-  public record DeployedPart(SortedSet<String> services, ProjectInputs inputs, ComposeApp app) {
+  /// @param author the deployer who has stored the source; empty for an administrator
+  public record DeployedPart(
+      SortedSet<String> services, ProjectInputs inputs, ComposeApp app, String author) {
+    /// The values that these services have from outside the swarm, by their keys.
+    SortedMap<String, GivenValue> values() {
+      var values = new TreeMap<>(app.variables().local().values());
+      values.keySet().removeIf(key -> !app.variables().isNeeded(key, services::contains));
+      return values;
+    }
+
     List<VariableUse> uses(String variable) {
       return app.variables().of(variable).stream()
           .filter(use -> services.contains(use.service()))
@@ -58,24 +70,33 @@ public record DeployedProject(
     var networks = new TreeMap<String, String>();
     var specs = new TreeMap<String, Value>();
     var versions = new TreeMap<String, Version>();
-    var sources = new TreeMap<String, String>();
+
     var services = context.get(ServicesApi.ofStack(stack).json()).items();
     for (var network : context.get(NetworksApi.resources().json()).items()) {
       networks.put(network.get("Id").text(), network.get("Name").text());
     }
     for (var service : services) {
       var spec = service.get("Spec");
-      var parsed = SpecJson.read(spec);
-      var name = parsed.name();
+      var name = SpecJson.read(spec).name();
       specs.put(name, SpecJson.withNetworkTargets(spec, id -> networks.getOrDefault(id, id)));
       versions.put(name, new Version(service.at("Version.Index").number()));
-      sources.put(name, parsed.labels().getOrDefault(ComposeLabels.SOURCE, ""));
     }
-    var parts = new ArrayList<DeployedPart>();
-    for (var source : context.get(StacksApi.sources(stack))) {
-      part(stack, source.data(), it -> source.id().equals(sources.get(it))).ifPresent(parts::add);
-    }
-    return new DeployedProject(variables, specs, versions, parts);
+    return new DeployedProject(variables, specs, versions, parts(context, stack));
+  }
+
+  /// Returns the parts of a stack, the newest first.
+  public static List<DeployedPart> parts(PlanContext context, String stack) {
+    var ids = new TreeMap<String, String>();
+    context
+        .get(ServicesApi.ofStack(stack))
+        .forEach(it -> ids.put(it.name(), it.labels().getOrDefault(ComposeLabels.SOURCE, "")));
+    var sources = ids.isEmpty() ? List.<ProjectSource>of() : context.get(StacksApi.sources(stack));
+    return sources.stream()
+        .sorted(ProjectSource.NEWEST_FIRST)
+        .flatMap(source ->
+            part(stack, source.data(), source.author(), it -> source.id().equals(ids.get(it)))
+                .stream())
+        .toList();
   }
 
   /// Returns the variables that were replaced or removed after the services of a release got their
@@ -87,7 +108,7 @@ public record DeployedProject(
     prefetchReplaced(context, stack, release);
     var parts = new ArrayList<DeployedPart>();
     for (var source : context.get(StacksApi.sourcesOfRelease(stack, release))) {
-      part(stack, source.data(), source.services()::contains).ifPresent(parts::add);
+      part(stack, source.data(), "", source.services()::contains).ifPresent(parts::add);
     }
     return ReplacedVariable.find(context.get(StacksApi.variables(stack)), parts);
   }
@@ -99,7 +120,7 @@ public record DeployedProject(
 
   /// @param hasSource tests whether the service with the given name was deployed from this source
   private static Optional<DeployedPart> part(
-      String stack, String data, Predicate<String> hasSource) {
+      String stack, String data, String author, Predicate<String> hasSource) {
     var inputs = SourceCodec.decode(data);
     if (inputs.isEmpty()) {
       return Optional.empty();
@@ -108,7 +129,7 @@ public record DeployedProject(
       var app = inputs.get().read(stack);
       var services = new TreeSet<>(app.specs().services().keySet());
       services.removeIf(hasSource.negate());
-      return Optional.of(new DeployedPart(services, inputs.get(), app));
+      return Optional.of(new DeployedPart(services, inputs.get(), app, author));
     } catch (ComposeException _) {
       return Optional.empty(); // A newer skep has deployed it; `withoutSource` names its services.
     }
@@ -118,9 +139,21 @@ public record DeployedProject(
     return variables.id();
   }
 
-  /// Whether the variable is stored, or was stored when one of the services was deployed.
+  /// The values that `up` has kept from an earlier release, by name.
+  public SortedMap<String, GivenValue> kept() {
+    var kept = new TreeMap<String, GivenValue>();
+    for (var part : parts) {
+      var own = part.values();
+      own.keySet().retainAll(part.inputs().kept().all().keySet());
+      own.forEach((key, value) -> kept.putIfAbsent(KeptValues.nameOf(key), value));
+    }
+    return kept;
+  }
+
+  /// Whether the variable is stored or kept, or was stored when one of the services was deployed.
   public boolean knows(String variable) {
     return variables.values().containsKey(variable)
+        || kept().containsKey(variable)
         || parts.stream().anyMatch(part -> part.inputs().stored().containsKey(variable));
   }
 
@@ -146,17 +179,18 @@ public record DeployedProject(
         .toList();
   }
 
-  /// The services that use a stored variable, for people.
+  /// The services that use a stored or kept variable, for people.
   public SortedSet<String> usersOf(String variable) {
     var users = new TreeSet<String>();
-    var value = variables.values().getOrDefault(variable, "");
+    var value = Optional.ofNullable(variables.values().get(variable));
     for (var part : parts) {
       var uses = part.uses(variable);
       for (var service : part.services()) {
         var own = uses.stream().filter(use -> use.service().equals(service)).toList();
         var name = service.substring(stack().length() + 1);
         if (own.stream().anyMatch(use -> use.effect() != VariableEffect.BUILD)) {
-          users.add(part.has(own.getFirst(), Optional.of(value)) ? name : name + " (other value)");
+          users.add(
+              value.isEmpty() || part.has(own.getFirst(), value) ? name : name + " (other value)");
         } else if (!own.isEmpty()) {
           users.add(name + " (build)");
         }

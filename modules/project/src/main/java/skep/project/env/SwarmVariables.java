@@ -2,6 +2,7 @@ package skep.project.env;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,6 +12,8 @@ import skep.common.FilesApi;
 import skep.common.PlanContext;
 import skep.common.StacksApi;
 import skep.compose.ComposeApp;
+import skep.compose.KeptValues;
+import skep.compose.ProjectInputs;
 import skep.compose.ProjectOptions.StoredVariables;
 import skep.model.ProjectVariables;
 import skep.protocol.ProjectChange;
@@ -26,6 +29,11 @@ public final class SwarmVariables implements StoredVariables {
   /// By project: values from a backup that only this command sees.
   private final SortedMap<String, ProjectSecrets> assumed = new TreeMap<>();
 
+  /// By project: the values that [ValueGuard] has kept, and the deployers whose rights they have.
+  private final SortedMap<String, KeptValues> kept = new TreeMap<>();
+
+  private final SortedMap<String, Map<String, String>> keptAuthors = new TreeMap<>();
+
   public SwarmVariables(PlanContext context) {
     this.context = context;
   }
@@ -35,6 +43,16 @@ public final class SwarmVariables implements StoredVariables {
     var values = new TreeMap<>(assumed(project).variables());
     values.putAll(stored(project).values());
     return values;
+  }
+
+  @Override
+  public KeptValues kept(String project) {
+    return kept.getOrDefault(project, KeptValues.NONE);
+  }
+
+  void keep(String project, KeptValues values, Map<String, String> authors) {
+    kept.put(project, values);
+    keptAuthors.put(project, authors);
   }
 
   @Override
@@ -88,7 +106,8 @@ public final class SwarmVariables implements StoredVariables {
   Optional<String> author(String project, String name) {
     var stored = stored(project);
     var authors = stored.values().containsKey(name) ? stored.authors() : assumed(project).authors();
-    return Optional.ofNullable(authors.get(name));
+    return Optional.ofNullable(
+        keptAuthors.getOrDefault(project, Map.of()).getOrDefault(name, authors.get(name)));
   }
 
   /// Returns the variables that the swarm stores, without those assumed from a backup.
@@ -115,10 +134,10 @@ public final class SwarmVariables implements StoredVariables {
 
   /// What the leader needs beside the specs of these services: their source, for `skep env set`,
   /// and the version of the variables, so that no change made during the build is undone.
-  public ProjectChange deployment(ComposeApp app, Collection<String> services) {
+  public ProjectChange deployment(
+      String project, ProjectInputs source, Collection<String> services) {
     return change(
-        app.name(),
-        List.of(new ServicesSource(List.copyOf(services), SourceCodec.encode(app.inputs()))));
+        project, List.of(new ServicesSource(List.copyOf(services), SourceCodec.encode(source))));
   }
 
   /// For a dry run, which is then refused if the variables have changed since they were read.

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.base.text.ShellWords;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
@@ -92,10 +93,19 @@ public final class VariablePlan {
       boolean changes =
           set.containsKey(name)
               ? !part.app().variables().value(name).equals(Optional.of(set.get(name)))
-              : part.inputs().stored().containsKey(name);
+              : part.inputs().stored().containsKey(name)
+                  || part.inputs().kept().all().containsKey(name);
       part.app().variables().of(name).stream()
           .filter(use -> changes && use.effect() == VariableEffect.LAYOUT)
           .forEach(use -> fields.add(use.field()));
+    }
+    if (!fields.isEmpty() && removed.contains(name) && project.kept().containsKey(name)) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "only `up` can drop the kept value of %s, because the Compose file uses it in %s"
+              .formatted(name, joined(fields)),
+          "run `skep up --change-value %s`; nothing was changed"
+              .formatted(ShellWords.quoted(name)));
     }
     if (!fields.isEmpty()) {
       notes.add(
@@ -187,7 +197,7 @@ public final class VariablePlan {
   private void noteOtherValue(String name, DeployedPart part, ComposeApp after) {
     if (set.containsKey(name) && part.inputs().isFromEnvironment(name)) {
       notes.add(
-          "the last `skep up` took %s from the shell's environment; unset it there, or the next `skep up` overrides the stored value"
+          "the last `skep up` took %s from the shell's environment; unset it there, or the next `skep up` asks which value to use"
               .formatted(name));
     } else if (!set.containsKey(name) && after.variables().value(name).isPresent()) {
       notes.add(

@@ -91,7 +91,8 @@ final class SizeQuestion {
             context.warn(
                 "  %10s  %s"
                     .formatted(ByteSize.format(file.getValue()), local.display(file.getKey()))));
-    if (!isDry && !(context.canAsk() && context.answer(new Question.Upload(total)))) {
+    var question = new Question.Confirm(Long.toString(total), "Send them?");
+    if (!isDry && !(context.canAsk() && context.answer(question))) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "not confirmed; nothing was changed",

@@ -22,7 +22,6 @@ import skep.model.ComposeLabels;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.project.image.ImagePins.Resolve;
-import skep.project.stack.FailedRelease;
 import skep.project.stack.SpecJson;
 import skep.protocol.RevisionInfo;
 import skep.text.ImageName;
@@ -36,14 +35,14 @@ public final class ImagesFrom {
   /// The project's specs with the other stack's images.
   ///
   /// @param deployed the services that the project has now
-  /// @param asks whether a terminal is asked before the images of a failed release are taken
+  /// @param check receives the release whose images are taken, and may refuse it
   /// @param named receives the references whose names the deployment has to move
   public static StackSpecs pinned(
       ImagePins pins,
       String source,
       ComposeApp app,
       List<Service> deployed,
-      boolean asks,
+      Consumer<RevisionInfo> check,
       Consumer<String> named) {
     var context = pins.context();
     if (source.isEmpty() || source.equals(app.name())) {
@@ -51,7 +50,7 @@ public final class ImagesFrom {
           "--images-from needs another stack than " + app.name(), "`skep stack ls` lists them");
     }
     var tested = tested(context, source, app);
-    lastRelease(context, source).ifPresent(it -> FailedRelease.confirm(context, source, it, asks));
+    lastRelease(context, source).ifPresent(check);
     var pushed = new StackImages(context, source).all();
     var services = new TreeMap<>(app.specs().services());
     tested.forEach((name, image) -> {

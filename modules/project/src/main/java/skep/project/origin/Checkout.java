@@ -81,6 +81,11 @@ record Checkout(
     return result.isOk() ? Optional.of(result.stdout().stripTrailing()) : Optional.empty();
   }
 
+  /// Identifies this directory on this machine.
+  String id() {
+    return machine + ":" + directory;
+  }
+
   OriginLocation location() {
     return remotes.isEmpty() && rootCommit.isEmpty()
         ? new OriginLocation("", "", machine, directory.toString())

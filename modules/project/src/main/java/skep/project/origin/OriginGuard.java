@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.ApiException;
+import skep.common.Danger;
 import skep.common.Exit;
 import skep.common.PlanContext;
-import skep.common.Question;
 import skep.common.StacksApi;
 import skep.common.UserError;
 import skep.common.UsersApi;
@@ -91,6 +91,16 @@ public final class OriginGuard {
   /// Whether git shows that the code about to be deployed lacks the commit of `other`.
   public boolean lacks(RevisionSource other) {
     return match == OriginMatch.SAME && here.lacks(other.commit(), source().commit());
+  }
+
+  /// Whether the code about to be deployed is an ancestor of the commit of `other`.
+  public boolean precedes(RevisionSource other) {
+    return here.isAncestor(source().commit(), other.commit());
+  }
+
+  /// Identifies this directory on this machine.
+  public String checkoutId() {
+    return here.id();
   }
 
   private RevisionSource source() {
@@ -239,23 +249,20 @@ public final class OriginGuard {
       isConfirmed = true;
       return;
     }
-    var wayOut = "to go on, add --confirm " + stack;
-    boolean asks =
-        !doubts.isEmpty() && !isDry && (isOther || !options.assumesYes()) && context.canAsk();
-    if (isOther && !isDry && !asks) {
-      throw refused(wayOut);
+    if (doubts.isEmpty()) {
+      return;
     }
-    doubts.forEach(doubt -> context.warn("warning: " + doubt));
-    if (asks) {
-      if (!context.answer(
-          new Question.ChangeForeign(options.command(), stack, swarmName(context)))) {
-        throw new UserError(
-            Exit.NEEDS_CONFIRMATION,
-            "not confirmed; nothing was changed",
-            isOther ? hint(wayOut) : "");
-      }
-      isConfirmed = true;
+    var finding = String.join("; ", doubts);
+    if (!isOther && options.namesTarget() && !context.canAsk()) {
+      context.warn("note: " + finding);
+      return;
     }
+    boolean isAccepted = !isOther && options.assumesYes();
+    var question =
+        "Run `%s` from here on %s in %s?".formatted(options.command(), stack, swarmName(context));
+    new Danger(finding, hint("to go on, add --confirm " + stack))
+        .confirm(context, isDry, isAccepted, question);
+    isConfirmed = !isDry && !isAccepted;
   }
 
   private UserError refused(String wayOut) {

@@ -117,4 +117,9 @@ public final class OriginList {
         ? working.relativize(path).toString()
         : path.toString();
   }
+
+  /// See [OriginGuard#checkoutId].
+  public static String checkoutId(PlanContext context, Path directory) {
+    return Checkout.read(directory, context.environment()).id();
+  }
 }

@@ -464,12 +464,16 @@ public final class ProjectRestore {
   /// In place, a volume outlasts the deletion of its directory. One that a service mounts may be
   /// empty by design.
   private static boolean isEmptiedDirectory(VolumeInfo volume) {
-    var directory = InPlaceVolumes.directory(volume.name()).map(Utf8Paths::of);
-    if (directory.isEmpty() || !volume.services().isEmpty()) {
-      return false;
-    }
+    return volume.services().isEmpty()
+        && InPlaceVolumes.directory(volume.name())
+            .filter(ProjectRestore::isEmptyDirectory)
+            .isPresent();
+  }
+
+  static boolean isEmptyDirectory(String path) {
+    var directory = Utf8Paths.of(path);
     try {
-      return Files.notExists(directory.get()) || Directories.list(directory.get()).isEmpty();
+      return Files.notExists(directory) || Directories.list(directory).isEmpty();
     } catch (IOException _) {
       return false; // Only a service's user may read it, so it has been used.
     }
@@ -527,7 +531,7 @@ public final class ProjectRestore {
     return found.stream().filter(it -> swarm.equals(Optional.of(it.snapshot().swarm()))).toList();
   }
 
-  private static SortedMap<String, String> repository(BackupOptions options) {
+  static SortedMap<String, String> repository(BackupOptions options) {
     var values = new TreeMap<>(options.values());
     values.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
     return values;

@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import skep.base.text.ShellWords;
 import skep.common.Exit;
 import skep.common.ManagersApi;
@@ -28,17 +27,15 @@ import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.ProjectSource;
 import skep.model.StoredFile.FileSpec;
-import skep.model.StoredFile.SecretReference;
 import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
-import skep.project.files.GitFiles;
+import skep.project.env.ValueComparison;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.restore.SavedValues.SavedVariable;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
 import skep.protocol.ProjectChange;
 import skep.protocol.model.ProjectSecrets;
-import skep.protocol.tree.Utf8Paths;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -51,7 +48,7 @@ final class ValueRestore {
   private final SwarmVariables variables;
   private final String stack;
   private final SortedMap<String, GivenValue> local;
-  private final GitFiles git;
+  private final ValueComparison comparison;
 
   private final String swarm;
 
@@ -75,7 +72,7 @@ final class ValueRestore {
     this.variables = variables;
     this.stack = stack;
     this.local = GivenValue.all(project);
-    this.git = GitFiles.in(Utf8Paths.of(ComposeApp.directory(project).orElse("/")));
+    this.comparison = new ValueComparison(ComposeApp.directory(project).orElse("/"));
     boolean isDeployed = !context.get(ServicesApi.ofStack(stack)).isEmpty();
     this.running = isDeployed ? Optional.of(new SavedValues(stack)) : Optional.empty();
 
@@ -96,21 +93,7 @@ final class ValueRestore {
 
   /// Notes the files of secrets and configs that this machine has.
   void readFiles(ComposeApp app) {
-    for (var use : app.mounts().files()) {
-      var kind = use.isSecret() ? StoredNames.SECRETS : StoredNames.CONFIGS;
-      var file = Utf8Paths.of(app.directory()).relativize(Utf8Paths.of(use.source()));
-      var spec = app.specs().services().getOrDefault(use.service(), Value.nothing());
-      for (var reference : SpecJson.container(spec).files()) {
-        var own = kind.inFiles(app.specs()).get(reference.name());
-        if (own != null
-            && (reference instanceof SecretReference) == use.isSecret()
-            && Utf8Paths.of(reference.path()).normalize().equals(Utf8Paths.of(use.target()))) {
-          localFiles.put(
-              kind.word + " " + reference.name(),
-              new GivenValue(own.get("Data").text(), Utf8Paths.text(file)));
-        }
-      }
-    }
+    localFiles.putAll(ValueComparison.filesOf(app));
   }
 
   /// Returns the options without the skipped names that refer to a local variable or file, so that
@@ -156,7 +139,7 @@ final class ValueRestore {
         found.remove(own.getKey());
       }
     }
-    found.values().removeIf(variable -> git.tracks(variable.given().file()));
+    found.values().removeIf(variable -> comparison.isTracked(variable.given().file()));
     found.entrySet().removeIf(it -> !it.getValue().isStored() && skipped.contains(it.getKey()));
     return found;
   }
@@ -167,7 +150,7 @@ final class ValueRestore {
   private boolean isMissing(String name, GivenValue saved) {
     var own = local.get(name);
     return own == null
-        || git.tracks(own.file())
+        || comparison.isTracked(own.file())
         || (own.file().isEmpty() && !saved.file().isEmpty());
   }
 
@@ -257,12 +240,14 @@ final class ValueRestore {
     given.values().removeIf(SavedVariable::isStored);
     given
         .entrySet()
-        .removeIf(it -> !differs(local.get(it.getKey()), it.getValue().given().value()));
+        .removeIf(it -> !comparison.differs(local.get(it.getKey()), it.getValue().given()));
     var names = new TreeSet<>(given.keySet());
     for (var kind : StoredNames.values()) {
       for (var file : kind.in(saved).values()) {
         var own = localFiles.get(kind.word + " " + file.name());
-        if (own != null && differs(own, file.data()) && !options.skipped().contains(own.file())) {
+        if (own != null
+            && comparison.differs(own, new GivenValue(file.data(), ""))
+            && !options.skipped().contains(own.file())) {
           names.add(own.file());
         }
       }
@@ -276,10 +261,6 @@ final class ValueRestore {
           "delete the line or file, or unset the variable, to take the saved value; to keep this machine's, add --restore-skip "
               + String.join(" --restore-skip ", words));
     }
-  }
-
-  private boolean differs(@Nullable GivenValue own, String saved) {
-    return own != null && !own.value().equals(saved) && !git.tracks(own.file());
   }
 
   private List<FileSpec> among(SavedValues saved, StoredNames kind, StackSpecs specs) {

@@ -1,9 +1,7 @@
 package skep.project.stack;
 
-import skep.common.Exit;
+import skep.common.Danger;
 import skep.common.PlanContext;
-import skep.common.Question;
-import skep.common.UserError;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.protocol.RevisionInfo;
 
@@ -11,12 +9,10 @@ import skep.protocol.RevisionInfo;
 public final class FailedRelease {
   private FailedRelease() {}
 
-  /// Warns, and on a terminal asks.
-  ///
-  /// @param asks false for a dry run, or if the user has agreed by a flag
-  /// @throws UserError if the user declines
+  /// @param isAccepted whether the user has agreed by `--yes`
+  /// @throws skep.common.UserError with exit code 9 if consent is missing
   public static void confirm(
-      PlanContext context, String stack, RevisionInfo release, boolean asks) {
+      PlanContext context, String stack, RevisionInfo release, boolean isDry, boolean isAccepted) {
     if (release.hasSucceeded()) {
       return;
     }
@@ -33,14 +29,10 @@ public final class FailedRelease {
                 ? "has an image or a value of release %d, which turned out bad"
                     .formatted(release.blamedWith())
                 : "has not succeeded (%s)".formatted(why);
-    context.warn(
-        "warning: release %s of %s %s"
-            .formatted(context.isForPerson() ? release.number() : release.name(), stack, fault));
-    if (asks && context.canAsk() && !context.answer(new Question.Deploy("it anyway"))) {
-      throw new UserError(
-          Exit.NEEDS_CONFIRMATION,
-          "not confirmed; nothing was changed",
-          "see `skep releases -p %s`".formatted(stack));
-    }
+    new Danger(
+            "release %s of %s %s"
+                .formatted(context.isForPerson() ? release.number() : release.name(), stack, fault),
+            "see `skep releases -p %s`; to deploy it anyway, add --yes".formatted(stack))
+        .confirm(context, isDry, isAccepted, "Deploy it anyway?");
   }
 }

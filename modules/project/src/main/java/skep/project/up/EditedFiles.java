@@ -30,6 +30,8 @@ import skep.project.data.DataGuard;
 import skep.project.env.DeployRights;
 import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
+import skep.project.env.ValueComparison;
+import skep.project.env.ValueNotes;
 import skep.project.files.NodeReader;
 import skep.project.files.ProjectFiles;
 import skep.project.origin.OriginList;
@@ -40,6 +42,7 @@ import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
 import skep.protocol.StackDocument.StackChange;
+import skep.protocol.StackDocument.StackChanges;
 import skep.protocol.StackRead;
 import skep.protocol.tree.Utf8Paths;
 import skep.spec.ProjectMount;
@@ -107,7 +110,12 @@ public final class EditedFiles {
     var variables = new SwarmVariables(shared);
     // As for a restore, nothing is asked about renames: the deployed volumes stay in any case.
     var choice = new DataChoice(shared, new DataOptions(DataDecision.UNDECIDED, true, true, true));
-    var data = DataGuard.open(shared, choice, given.withName(stack).withStored(variables), true);
+    var data =
+        DataGuard.open(
+            shared,
+            choice,
+            given.withName(stack).withStored(variables),
+            it -> ComposeApp.read(it, true));
     new DeployRights(shared, variables, data.app()).beforeBuild();
     return Optional.of(new EditedFiles(shared, basis, data, names));
   }
@@ -246,6 +254,9 @@ public final class EditedFiles {
       return;
     }
     var changes = new StackWrite(specs()).editing().preview(context);
+    if (leaveOutForeign(changes)) {
+      changes = new StackWrite(specs()).editing().preview(context);
+    }
     services.keySet().retainAll(Stacks.changedServices(changes).keySet());
     changes.changes().stream()
         .filter(change -> change.details().contains(StackChange.FILE_IS_EDITED))
@@ -254,6 +265,28 @@ public final class EditedFiles {
         .filter(change -> !change.kind().equals("service") && !change.keepsData())
         .flatMap(change -> Stream.ofNullable(storedPaths.get(change.name())))
         .forEach(paths::add);
+  }
+
+  /// Leaves out the files that would replace another checkout's data, and returns whether there are
+  /// any.
+  private boolean leaveOutForeign(StackChanges changes) {
+    var rows = new ArrayList<>(changes.changes().stream().filter(KeptData::replacesData).toList());
+    if (!rows.isEmpty()) {
+      var checkout = OriginList.checkoutId(context, Path.of(app.directory()));
+      var notes =
+          new ValueNotes(context, deployed.parts(), checkout, new ValueComparison(app.directory()));
+      rows.removeIf(row ->
+          !notes.isForeign(
+              KeptData.shown(row),
+              storedPaths.getOrDefault(row.name(), "").replaceFirst("^\\./", "")));
+    }
+    for (var row : rows) {
+      (row.kind().equals("secret") ? secrets : configs).remove(row.name());
+      context.warn(
+          "note: %s keeps the data that another checkout has deployed; `skep up --use-file %s` replaces it"
+              .formatted(KeptData.shown(row), row.name()));
+    }
+    return !rows.isEmpty();
   }
 
   private StackSpecs specs() {

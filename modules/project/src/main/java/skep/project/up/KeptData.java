@@ -4,31 +4,53 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import skep.common.Danger;
 import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.Question;
 import skep.common.UserError;
+import skep.compose.ComposeApp;
 import skep.compose.ComposeProject;
+import skep.compose.GivenValue;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
+import skep.project.env.ValueComparison;
+import skep.project.env.ValueGuard;
 import skep.protocol.StackDocument.StackChange;
 import skep.protocol.StackDocument.StackChanges;
 import skep.text.Value;
 
-/// Settles which secrets and configs get the data of their files although a command has set theirs.
-/// Only the leader can compare the data, so its preview names those that need a choice. An instance
-/// serves one planner.
+/// Settles which secrets and configs get the data of their files, although a command or another
+/// checkout has set theirs. Only the leader can compare the data, so its preview names those that
+/// need a choice. An instance serves one planner.
 final class KeptData {
   private final PlanContext context;
   private final UpOptions options;
   private final SortedSet<String> usedFiles;
   private final SortedSet<String> stored;
+  private final ValueGuard values;
+
+  /// The files of this checkout, by keys such as `secret NAME`.
+  private final SortedMap<String, GivenValue> files;
+
+  /// The keys of those files that this run leaves out.
+  private final SortedSet<String> declined = new TreeSet<>();
 
   /// @throws UserError if the flags name something that the project lacks, or contradict each other
-  KeptData(PlanContext context, UpOptions options, ProjectOptions project, StackSpecs specs) {
+  KeptData(
+      PlanContext context,
+      UpOptions options,
+      ProjectOptions project,
+      ComposeApp app,
+      ValueGuard values) {
+    var specs = app.specs();
+    this.values = values;
+    this.files = ValueComparison.filesOf(app);
     this.context = context;
     this.options = options;
     this.usedFiles = resolve(options.choices().files(), project, specs);
@@ -75,37 +97,82 @@ final class KeptData {
   /// @throws UserError with exit code 9 if a choice is missing and nobody can be asked
   StackChanges settle(Supplier<StackChanges> preview) {
     var changes = preview.get();
-    var open =
+    var edited =
         changes.changes().stream()
-            .filter(row -> row.details().contains(StackChange.FILE_IS_EDITED))
-            .filter(row -> !stored.contains(row.name()))
+            .filter(
+                row -> !options.isCompose() && row.details().contains(StackChange.FILE_IS_EDITED))
             .toList();
-    if (open.isEmpty() || !options.choices().areRequired()) {
-      return changes;
+    var foreign = changes.changes().stream().filter(this::isForeign).toList();
+    boolean hasChosen =
+        usedFiles.addAll(
+            chosen(
+                edited,
+                "a command has set the data of %s, and the file has changed since the last deployment"));
+    usedFiles.addAll(
+        chosen(foreign, "this checkout has other data for %s than the checkout that deployed it"));
+    for (var row : foreign) {
+      if (!usedFiles.contains(row.name())) {
+        hasChosen |= declined.add(shown(row));
+        context.warn("note: %s keeps the swarm's data".formatted(shown(row)));
+      }
     }
-    var finding =
-        "a command has set the data of %s, and the file has changed since the last deployment"
-            .formatted(open.stream().map(KeptData::shown).collect(joining(", ")));
+    var settled = hasChosen ? preview.get() : changes;
+    files.forEach((key, file) -> {
+      var row = settled.changes().stream().filter(it -> shown(it).equals(key)).findFirst();
+      if (!declined.contains(key) && row.filter(StackChange::keepsData).isEmpty()) {
+        values.supplyFile(key, file.file(), row.filter(KeptData::replacesData).isPresent());
+      }
+    });
+    return settled;
+  }
+
+  private boolean isForeign(StackChange row) {
+    var file = files.get(shown(row));
+    return file != null
+        && replacesData(row)
+        && !usedFiles.contains(row.name())
+        && values.isForeign(shown(row), file.file());
+  }
+
+  static boolean replacesData(StackChange row) {
+    return row.details().contains("data");
+  }
+
+  /// Returns the names of the rows whose files the user chooses.
+  private List<String> chosen(List<StackChange> rows, String finding) {
+    var open = rows.stream().filter(row -> !stored.contains(row.name())).toList();
     var hint =
         "add `%s` to deploy the file, or `%s` to keep the swarm's data"
             .formatted(flags("--use-file", open), flags("--use-stored", open));
-    if (options.isDry()) {
-      context.warn("warning: %s; `up` would ask, unless you %s".formatted(finding, hint));
-      return changes;
+    var danger =
+        new Danger(
+            finding.formatted(open.stream().map(KeptData::shown).collect(joining(", "))), hint);
+    if (open.isEmpty() || !danger.report(context, options.isDry())) {
+      return List.of();
     }
-    if (!context.canAsk()) {
-      throw new UserError(Exit.NEEDS_CONFIRMATION, finding, hint + "; nothing was changed");
-    }
-    context.warn("warning: " + finding);
-    var chosen = open.stream().filter(row -> context.answer(new Question.UseFile(shown(row))));
-    return usedFiles.addAll(chosen.map(StackChange::name).toList()) ? preview.get() : changes;
+    var question = "Use the file for %s? Otherwise the swarm's data stays.";
+    return open.stream()
+        .filter(
+            row -> context.answer(new Question.Confirm(finding, question.formatted(shown(row)))))
+        .map(StackChange::name)
+        .toList();
+  }
+
+  /// Returns the specs without the files of another checkout that the user has not chosen.
+  StackSpecs appliedTo(StackSpecs specs) {
+    var secrets = new TreeMap<>(specs.secrets());
+    var configs = new TreeMap<>(specs.configs());
+    secrets.keySet().removeIf(name -> declined.contains("secret " + name));
+    configs.keySet().removeIf(name -> declined.contains("config " + name));
+    return new StackSpecs(
+        specs.stack(), specs.networks(), secrets, configs, specs.services(), specs.warnings());
   }
 
   private static String flags(String flag, List<StackChange> rows) {
     return rows.stream().map(row -> flag + " " + row.name()).collect(joining(" "));
   }
 
-  private static String shown(StackChange row) {
+  static String shown(StackChange row) {
     return row.kind() + " " + row.name();
   }
 

@@ -1,75 +1,94 @@
 package skep.project.up;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 import skep.base.text.ShellWords;
+import skep.common.Danger;
 import skep.common.PlanContext;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
 import skep.compose.ProjectOptions;
 import skep.health.SafeText;
-import skep.model.ComposeLabels;
-import skep.model.Service;
-import skep.project.env.DeployedProject;
+import skep.project.env.DeployedProject.DeployedPart;
+import skep.protocol.tree.Utf8Paths;
 
-/// Warns when `up` includes an override file that no option named. Docker Compose reads that file
-/// too, but runs on the server, which usually lacks it. `up` often runs on a laptop, where the file
-/// has settings for development.
+/// Asks if `up` finds other Compose files by itself than a release is meant to have.
 ///
-/// @param app the project, loaded from the main file and the override file
-record OverrideGuard(PlanContext context, ComposeApp app) {
-
-  /// Empty if the project has one file, or if `-f` or `COMPOSE_FILE` names its files.
-  static Optional<OverrideGuard> of(PlanContext context, ComposeApp app, ProjectOptions given) {
-    boolean isFound =
-        app.files().size() > 1
-            && given.source().composeFiles().isEmpty()
-            && ComposeConfig.readLeniently(given)
-                .variables()
-                .getOrDefault("COMPOSE_FILE", "")
-                .isEmpty();
-    return isFound ? Optional.of(new OverrideGuard(context, app)) : Optional.empty();
-  }
-
-  /// @return whether it has warned that the file is new
-  /// @throws skep.common.UserError with exit code 9 if the user is asked, and declines
-  boolean check(UpOptions options, List<Service> deployed) {
-    var file = name(app.files().getLast());
+/// An override file that no option named often has settings for development. Docker Compose reads
+/// it too, but runs on the server, which usually lacks it. A file that the running release had, and
+/// that this run leaves out, usually has the settings for production.
+record OverrideGuard(
+    PlanContext context, UpOptions options, ComposeApp app, List<DeployedPart> parts) {
+  /// @return whether it has warned
+  /// @throws skep.common.UserError with exit code 9 if consent is missing
+  boolean check(ProjectOptions given) {
     var replaced =
-        deployed.stream()
-            .filter(it -> it.labels().containsKey(ComposeLabels.SOURCE))
-            .map(Service::name)
-            .filter(name -> app.specs().services().containsKey(name))
+        parts.stream()
+            .filter(part -> part.services().stream().anyMatch(app.specs().services()::containsKey))
             .toList();
-    if (!replaced.isEmpty() && releasedWith(file).containsAll(replaced)) {
-      context.warn("note: this release includes %s, as the last one did".formatted(file));
+    var omitted = replaced.stream().flatMap(part -> omittedFiles(part.app())).distinct().toList();
+    if ((app.files().size() == 1 && omitted.isEmpty())
+        || !given.source().composeFiles().isEmpty()
+        || !ComposeConfig.readLeniently(given)
+            .variables()
+            .getOrDefault("COMPOSE_FILE", "")
+            .isEmpty()) {
       return false;
     }
     var main =
-        WorkingDirectory.of(context.environment()).relativize(Path.of(app.files().getFirst()));
-    context.warn(
-        "warning: this release includes %s, which %s"
+        SafeText.line(
+            ShellWords.quoted(
+                WorkingDirectory.of(context.environment())
+                    .relativize(Path.of(app.files().getFirst()))
+                    .toString()));
+    if (!omitted.isEmpty()) {
+      var files = SafeText.line(String.join(" and ", omitted));
+      var hint = "name all files with -f; to deploy without it, add -f %s or --yes".formatted(main);
+      options.confirm(
+          context,
+          new Danger(
+              "the running release includes %s, and this run leaves it out".formatted(files), hint),
+          "Deploy without %s?".formatted(files));
+      return true;
+    }
+    var file = name(app.files().getLast());
+    if (replaced.isEmpty() && options.isCompose()) {
+      return false;
+    }
+    if (!replaced.isEmpty()
+        && replaced.stream()
+            .allMatch(
+                part -> part.app().files().stream().anyMatch(path -> name(path).equals(file)))) {
+      context.warn("note: this release includes %s, as the last one did".formatted(file));
+      return false;
+    }
+    var finding =
+        "this release includes %s, which %s"
             .formatted(
                 file,
                 replaced.isEmpty()
                     ? "often has settings for development"
-                    : "the last release did not use"));
-    context.warn(
-        "hint:  to leave it out, add -f %s, or rename the file"
-            .formatted(SafeText.line(ShellWords.quoted(main.toString()))));
-    options.requireConsent(context, "with " + file);
+                    : "the last release did not use");
+    var hint =
+        "to leave it out, add -f %s, or rename the file; to deploy it, add --yes".formatted(main);
+    options.confirm(context, new Danger(finding, hint), "Deploy with %s?".formatted(file));
     return true;
   }
 
-  /// Returns the services that were deployed with `file`. This method reads their stored sources,
-  /// because a rollback does not update the stack's origin.
-  private List<String> releasedWith(String file) {
-    return DeployedProject.read(context, app.name()).parts().stream()
-        .filter(part -> part.app().files().stream().anyMatch(path -> name(path).equals(file)))
-        .flatMap(part -> part.services().stream())
-        .toList();
+  /// A file that this checkout lacks was only renamed if the number of files is the same.
+  private Stream<String> omittedFiles(ComposeApp running) {
+    var directory = Utf8Paths.of(app.directory());
+    return running.files().stream()
+        .filter(file -> !file.equals("-"))
+        .map(file -> Utf8Paths.of(running.directory()).relativize(Utf8Paths.of(file)))
+        .filter(file -> !app.files().contains(Utf8Paths.text(directory.resolve(file).normalize())))
+        .filter(file ->
+            running.files().size() > app.files().size()
+                || Files.isRegularFile(directory.resolve(file)))
+        .map(Utf8Paths::text);
   }
 
   private static String name(String path) {

@@ -92,7 +92,10 @@ record SiteChoice(
           --in-place and --no-in-place answer this in advance.\
           """
               .formatted(app.name()));
-      wish = context.answer(new Question.InPlace()) ? SiteWish.IN_PLACE : SiteWish.NOT_IN_PLACE;
+      wish =
+          context.answer(new Question.Confirm(app.name(), "Run it in place?"))
+              ? SiteWish.IN_PLACE
+              : SiteWish.NOT_IN_PLACE;
     }
     if (List.of(SiteWish.UNSTATED, SiteWish.NOT_IN_PLACE, SiteWish.MOVABLE).contains(wish)) {
       return Optional.empty();

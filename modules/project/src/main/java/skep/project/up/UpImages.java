@@ -30,10 +30,12 @@ import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.image.RegistryImages;
 import skep.project.image.RunningDigests;
 import skep.project.origin.OriginList;
+import skep.project.stack.FailedRelease;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
+import skep.protocol.RevisionInfo;
 
 /// Reads which images the services of a project get, and which have to be built first. Used for one
 /// run.
@@ -96,10 +98,13 @@ final class UpImages {
   ImagePlan plan(ComposeApp app, List<Service> deployed, Predicate<String> reuses) {
     if (images.source().isPresent()) {
       taken.clear();
-      boolean asks = !options.isDry() && !options.files().assumesYes();
+      var source = images.source().get();
+      Consumer<RevisionInfo> check =
+          release ->
+              FailedRelease.confirm(
+                  context, source, release, options.isDry(), options.files().assumesYes());
       return new ImagePlan(
-          ImagesFrom.pinned(pins, images.source().get(), app, deployed, asks, taken::add),
-          Optional.empty());
+          ImagesFrom.pinned(pins, source, app, deployed, check, taken::add), Optional.empty());
     }
     var others = bySwarm(app, deployed);
     return images.builds()

@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.common.Exit;
+import skep.common.Danger;
 import skep.common.PlanContext;
-import skep.common.Question;
-import skep.common.UserError;
 import skep.common.UserInterface.DataDecision;
 import skep.compose.StackSpecs;
 import skep.core.deployments.VisitorTerms;
 import skep.model.CanaryRule;
+import skep.project.env.ValueGuard.ValueOptions;
 import skep.project.files.ProjectFiles.FileOptions;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.text.Value;
@@ -27,7 +26,8 @@ import skep.text.Value;
 /// @param interrupts whether a running one-shot of an earlier deployment is stopped
 /// @param ignoresClusters whether members of a cluster stop although another member is unhealthy
 /// @param sharesData whether this copy of a project may write the data of another
-/// @param namesOverride whether to tell the user about an override file that no option named
+/// @param isCompose whether it is a command of `skep compose`
+/// @param emptyVolumes the volumes that may start empty although they have backups
 /// @param restore present if missing volumes, secrets and variables come from backups
 /// @param canary for all changed services, in place of what their files say
 /// @param timeout for the end of a removed service whose data is kept
@@ -43,8 +43,10 @@ public record UpOptions(
     boolean ignoresClusters,
     boolean omitsBackups,
     boolean sharesData,
-    boolean namesOverride,
+    boolean isCompose,
     DataDecision data,
+    List<String> emptyVolumes,
+    ValueOptions values,
     FileChoices choices,
     ImageOptions images,
     FileOptions files,
@@ -77,8 +79,8 @@ public record UpOptions(
   ///
   /// @param files those that get the data of their files
   /// @param stored those that keep the swarm's data
-  /// @param areRequired whether an edited file needs a choice; otherwise the swarm's data stays
-  public record FileChoices(List<String> files, List<String> stored, boolean areRequired) {}
+
+  public record FileChoices(List<String> files, List<String> stored) {}
 
   /// What the user says about running in place.
   public enum SiteWish {
@@ -136,14 +138,8 @@ public record UpOptions(
         || named.stream().anyMatch(key -> StackSpecs.serviceName(stack, key).equals(service));
   }
 
-  /// Asks whether to deploy in spite of a warning. Without a terminal, with `--yes` or in a dry
-  /// run, the command continues without asking.
-  ///
-  /// @throws UserError with exit code 9 if the user declines
-  void requireConsent(PlanContext context, String how) {
-    boolean asks = !isDry() && !files().assumesYes() && context.canAsk();
-    if (asks && !context.answer(new Question.Deploy(how))) {
-      throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "");
-    }
+  /// Confirms a danger that concerns the code or the files to deploy. `--yes` accepts these.
+  void confirm(PlanContext context, Danger danger, String question) {
+    danger.confirm(context, isDry(), files().assumesYes(), question);
   }
 }

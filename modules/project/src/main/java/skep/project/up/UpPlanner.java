@@ -14,6 +14,7 @@ import skep.common.NetworksApi;
 import skep.common.PlanContext;
 import skep.common.ServicesApi;
 import skep.common.UserError;
+import skep.common.UserInterface.DataDecision;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
@@ -28,11 +29,13 @@ import skep.project.data.DataGuard;
 import skep.project.env.DeployRights;
 import skep.project.env.SpecBackups;
 import skep.project.env.SwarmVariables;
+import skep.project.env.ValueGuard;
 import skep.project.files.FileHandling;
 import skep.project.files.GitFiles;
 import skep.project.files.ProjectFiles;
 import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.origin.OriginGuard;
+import skep.project.restore.EmptyStart;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreInputs;
 import skep.project.restore.ProjectRestore.RestoreOptions;
@@ -79,6 +82,7 @@ final class UpPlanner {
   private final StackBasis basis;
   private final UpOptions options;
   private final SwarmVariables variables;
+  private final ValueGuard values;
   private final DataGuard data;
   private final UpImages images;
 
@@ -111,9 +115,19 @@ final class UpPlanner {
             options.data(), options.isDry(), options.restore().isPresent(), options.prunes());
     this.facts = facts;
     this.context = facts.context();
+    var guards = new ArrayList<ValueGuard>();
+    var checkout = target.guard().map(OriginGuard::checkoutId).orElse("");
     this.data =
         DataGuard.open(
-            context, new DataChoice(context, rules), target.given(), options.withDependencies());
+            context,
+            new DataChoice(context, rules),
+            target.given(),
+            given -> {
+              guards.add(
+                  new ValueGuard(context, target.variables(), given, checkout, options.values()));
+              return ComposeApp.read(given, options.withDependencies());
+            });
+    this.values = guards.getLast();
     this.basis = target.basisOf(data.app().name());
     this.options = options;
     this.variables = target.variables();
@@ -126,7 +140,8 @@ final class UpPlanner {
     }
     FileFaults.warn(context, app.specs().warnings());
     variables.explain(data.app());
-    this.keptData = new KeptData(context, options, data.options(), app.specs());
+    values.report(data.app());
+    this.keptData = new KeptData(context, options, data.options(), app, values);
     var source = options.images().source();
     try {
       rights().beforeUp(options.images().builds() && source.isEmpty());
@@ -154,9 +169,7 @@ final class UpPlanner {
     }
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
-    if (options.restore().isEmpty()) {
-      context.get(NetworksApi.list()).forEach(this::requireSameProtection);
-    }
+    context.get(NetworksApi.list()).forEach(this::requireSameProtection);
     this.networks = InPlaceNetworks.read(context, app, site.after());
     this.imagePlan =
         site.after().isPresent() && images.canUseHost()
@@ -203,17 +216,13 @@ final class UpPlanner {
     return service.taskSpec().containerSpec().labels().getOrDefault(Service.STACK_LABEL, "");
   }
 
-  /// Tells the user if the deployment includes a Compose override file that no option named. Such a
-  /// file often has settings for development. A project that runs in place is not checked, because
-  /// its files are the server's own.
+  /// Checks the Compose files that no option has named. A project that runs in place is not
+  /// checked, because its files are the server's own.
   ///
   /// @return whether a warning was printed
   private boolean checkOverride(ProjectOptions projectOptions) {
-    return options.namesOverride()
-        && site.after().isEmpty()
-        && OverrideGuard.of(context, app, projectOptions)
-            .map(found -> found.check(options, deployed))
-            .orElse(false);
+    return site.after().isEmpty()
+        && new OverrideGuard(context, options, app, values.parts()).check(projectOptions);
   }
 
   /// Returns the names of the deployed services that this run neither deploys nor removes.
@@ -315,6 +324,12 @@ final class UpPlanner {
     }
     var named = adjusted.withUnderscores(pinned, site.after().isPresent());
     var stack = planStack(networks.addedTo(named));
+    if (!options.omitsBackups()
+        && options.restore().isEmpty()
+        && options.data() != DataDecision.START_EMPTY) {
+      new EmptyStart(context, options.emptyVolumes(), options.isDry())
+          .check(stack.specs(), deployed, values.parts());
+    }
     // Only `compose create` finds outdated services. It removes their containers before it deploys.
     var outdated =
         OutdatedServices.find(
@@ -357,8 +372,8 @@ final class UpPlanner {
     var services = new TreeMap<>(files.specs().services());
     services.keySet().removeIf(adjusted::withholds);
     var kept = keptChanges(files.specs().withServices(services));
-    var specs = kept.specs();
-    var preview = keptData.settle(() -> previewChanges(specs));
+    var preview = keptData.settle(() -> previewChanges(keptData.appliedTo(kept.specs())));
+    var specs = keptData.appliedTo(kept.specs());
     var rows = preview.changes().stream().filter(row -> !row.keepsData()).toList();
     var changes = new PlannedChanges(preview.withChanges(rows), deployed);
     return new PlannedStack(
@@ -403,7 +418,9 @@ final class UpPlanner {
   private List<UpStep> deploymentSteps(PlannedStack stack) {
     var write =
         baseWrite(stack.restarts().addedTo(stack.specs()))
-            .with(variables.deployment(data.app(), stack.specs().services().keySet()))
+            .with(
+                variables.deployment(
+                    app.name(), values.source(data.app()), stack.specs().services().keySet()))
             .pruning(options.prunes(), spared)
             .interrupting(options.interrupts())
             .ignoringClusters(options.ignoresClusters())

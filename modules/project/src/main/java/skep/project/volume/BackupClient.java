@@ -117,7 +117,7 @@ public record BackupClient(ProjectContext context, String volume) {
   public String restore(
       RestoreSpec spec, Node node, SortedMap<String, String> options, Optional<DumpLoad> load)
       throws IOException {
-    var request = new BackupRequest(options, node.id(), load, List.of());
+    var request = new BackupRequest(options, node.id(), load, List.of(), new TreeMap<>());
     try (var stream = open(VolumeBackups.RESTORE, node, request, Map.of())) {
       stream.writeText(ModelJson.write(spec));
       return stream.readText();
@@ -150,7 +150,16 @@ public record BackupClient(ProjectContext context, String volume) {
 
   /// All of the repository, oldest first.
   public List<BackupSnapshot> snapshots(Node node, SortedMap<String, String> options) {
-    return list(node, options, Map.of());
+    return list(node, BackupRequest.of(options, node.id()), Map.of());
+  }
+
+  /// The same for a repository that need not exist.
+  ///
+  /// @param secrets see [BackupRequest]
+  public List<BackupSnapshot> snapshotsIfAny(
+      Node node, SortedMap<String, String> options, SortedMap<String, String> secrets) {
+    var request = new BackupRequest(options, node.id(), Optional.empty(), List.of(), secrets);
+    return list(node, request, Map.of(VolumeBackups.MAY_BE_MISSING, "true"));
   }
 
   /// Empty if the node does not report the snapshot's size.
@@ -159,16 +168,18 @@ public record BackupClient(ProjectContext context, String volume) {
     return snapshot
         .sizeBytes()
         .or(() ->
-            list(node, options, Map.of(VolumeBackups.SIZE_OF, snapshot.id())).stream()
+            list(
+                    node,
+                    BackupRequest.of(options, node.id()),
+                    Map.of(VolumeBackups.SIZE_OF, snapshot.id()))
+                .stream()
                 .filter(each -> each.id().equals(snapshot.id()))
                 .findFirst()
                 .flatMap(BackupSnapshot::sizeBytes));
   }
 
-  private List<BackupSnapshot> list(
-      Node node, SortedMap<String, String> options, Map<String, String> params) {
-    try (var stream =
-        open(VolumeBackups.LIST, node, BackupRequest.of(options, node.id()), params)) {
+  private List<BackupSnapshot> list(Node node, BackupRequest request, Map<String, String> params) {
+    try (var stream = open(VolumeBackups.LIST, node, request, params)) {
       return ModelJson.readList(BackupSnapshot.class, stream.readText());
     } catch (IOException e) {
       throw failed("cannot list the snapshots on " + node.name(), e, "");

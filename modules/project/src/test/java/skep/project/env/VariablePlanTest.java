@@ -58,7 +58,7 @@ class VariablePlanTest {
     var live = new TreeMap<>(app.specs().services());
     live.replaceAll((_, each) -> command.apply(JsonText.read(ModelJson.write(spec(each)))));
     var inputs = SourceCodec.decode(SourceCodec.encode(app.inputs())).orElseThrow();
-    var part = new DeployedPart(new TreeSet<>(live.keySet()), inputs, inputs.read("shop"));
+    var part = new DeployedPart(new TreeSet<>(live.keySet()), inputs, inputs.read("shop"), "");
     var project =
         new DeployedProject(ProjectVariables.none("shop"), live, new TreeMap<>(), List.of(part));
     return new VariablePlan(project, new TreeMap<>(Map.of("V", "2")), List.of());
