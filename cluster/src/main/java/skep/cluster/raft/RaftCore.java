@@ -16,7 +16,6 @@ import io.microraft.transport.Transport;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
@@ -313,12 +312,7 @@ final class RaftCore implements Transport {
 
     @Override
     public void installSnapshot(long index, List<Object> chunks) {
-      var bytes = new ArrayList<byte[]>();
-      for (var chunk : chunks) {
-        if (((byte[]) chunk).length > 0) {
-          bytes.add((byte[]) chunk);
-        }
-      }
+      var bytes = RaftLog.contentOf(chunks.stream().map(byte[].class::cast).toList());
       var _ =
           read(
               index,

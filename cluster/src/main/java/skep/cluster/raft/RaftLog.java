@@ -204,19 +204,22 @@ public final class RaftLog implements RaftStore, Closeable {
 
   /// Applies everything in this log, acknowledged or not, to `machine`.
   public void replay(RaftStateMachine machine) {
-    var chunks =
-        state.snapshot().stream()
-            .map(chunk -> (byte[]) chunk.getOperation())
-            .filter(bytes -> bytes.length > 0)
-            .toList();
+    var chunks = state.snapshot().stream().map(chunk -> (byte[]) chunk.getOperation()).toList();
+
     if (state.snapshotIndex() > 0) {
-      machine.install(state.snapshotIndex(), chunks);
+      machine.install(state.snapshotIndex(), contentOf(chunks));
     }
     for (var entry : state.entriesAfterSnapshot()) {
       if (entry.getOperation() instanceof byte[] command) {
         machine.apply(entry.getIndex(), command);
       }
     }
+  }
+
+  /// Returns the state machine's chunks of a stored snapshot, of which some may be empty. A single
+  /// empty chunk stands for none.
+  static List<byte[]> contentOf(List<byte[]> stored) {
+    return stored.size() == 1 && stored.getFirst().length == 0 ? List.of() : stored;
   }
 
   private LogEntry next(int term, Object operation) {

@@ -23,9 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.cluster.node.state.ReplayedState;
 import skep.cluster.raft.LogStorage.CorruptLogException;
 import skep.cluster.seal.SealKey;
 import skep.core.store.Batch;
+import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
 import skep.protocol.model.Epoch;
 
@@ -350,6 +352,21 @@ class RaftLogTest {
   }
 
   @Test
+  void a_snapshot_without_outcomes_of_requests_is_read_back() throws IOException {
+    var log = begun();
+    append(log, 1);
+    var chunks = StoreCodec.snapshot(ClusterState.EMPTY);
+    log.persistSnapshotChunk(chunk(1, 0, chunks.get(0)));
+    log.persistSnapshotChunk(chunk(1, 1, chunks.get(1)));
+    log.flush();
+    var replayed = new ReplayedState();
+
+    RaftLog.open(disk).replay(replayed);
+
+    assertThat(replayed.state().revision()).isZero();
+  }
+
+  @Test
   void a_log_of_another_manager_is_refused() throws IOException {
     var log = begun();
 
@@ -411,6 +428,10 @@ class RaftLogTest {
   }
 
   private static SnapshotChunk chunk(long index, int number) {
+    return chunk(index, number, new byte[] {1, 2, 3});
+  }
+
+  private static SnapshotChunk chunk(long index, int number, byte[] content) {
     var members = ModelCodec.members(List.of("member-1", "n2"));
     return MODELS
         .createSnapshotChunkBuilder()
@@ -425,7 +446,7 @@ class RaftLogTest {
                 .setMembers(members)
                 .setVotingMembers(members)
                 .build())
-        .setOperation(new byte[] {1, 2, 3})
+        .setOperation(content)
         .build();
   }
 }
