@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.StoreException;
@@ -39,6 +40,7 @@ public final class FakeManager implements ManagerAccess {
   public final List<String> transfers = new ArrayList<>();
   public volatile Optional<RuntimeException> refusal = Optional.empty();
   public volatile boolean barrierFails;
+  public volatile boolean reportsFail;
   public volatile Preview preview =
       new Preview(ClusterState.EMPTY, new Batch(0, List.of(), List.of()), List.of(), "");
   public volatile IngressFacts ingress = new IngressFacts(0, new TreeMap<>(), new TreeMap<>());
@@ -171,7 +173,9 @@ public final class FakeManager implements ManagerAccess {
 
   @Override
   public CompletableFuture<IngressFacts> ingress() {
-    return CompletableFuture.completedFuture(ingress);
+    return reportsFail
+        ? CompletableFuture.failedFuture(new TimeoutException())
+        : CompletableFuture.completedFuture(ingress);
   }
 
   @Override

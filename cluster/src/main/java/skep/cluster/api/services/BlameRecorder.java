@@ -1,5 +1,6 @@
 package skep.cluster.api.services;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -7,9 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import skep.cluster.api.ClusterWrites;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.problems.LeaderReports;
 import skep.cluster.loop.EventLoop;
+import skep.cluster.manager.StoreException;
+import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.revisions.BadReleases;
 import skep.core.revisions.Revisions;
@@ -18,11 +22,13 @@ import skep.health.TaskHealth;
 import skep.health.problems.ProblemList;
 import skep.model.ClusterObject;
 import skep.model.Service;
+import skep.text.Failures;
 
 /// Stores which releases the list of problems blames, because a problem ends with its symptoms. The
 /// leader does so regularly after each release, and before each change of a stack's services.
 public final class BlameRecorder {
 
+  private static final System.Logger LOG = System.getLogger(BlameRecorder.class.getName());
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
   /// Longer than the time in which a release can be blamed, or can outlast such a failure.
@@ -53,28 +59,60 @@ public final class BlameRecorder {
             .collect(Collectors.toSet());
     var _ =
         record(manager, it -> stacks.contains(it.stack()), asked::contains)
+            .exceptionally(BlameRecorder::logged)
             .thenAccept(next ->
                 loop.execute(() -> loop.schedule(PERIOD, () -> check(loop, manager, leads, next))));
   }
 
-  /// Checks the service's stack, or else the service alone.
-  public static CompletableFuture<?> record(ManagerAccess manager, Service service) {
+  /// Selects the service's stack, or else the service alone.
+  static Predicate<Service> groupOf(Service service) {
     return service.stack().isEmpty()
-        ? record(manager, it -> it.id().equals(service.id()))
-        : record(manager, service.stack());
+        ? it -> it.id().equals(service.id())
+        : inStack(service.stack());
   }
 
-  static CompletableFuture<?> record(ManagerAccess manager, String stack) {
-    return record(manager, it -> it.stack().equals(stack) && !stack.isEmpty());
+  static Predicate<Service> inStack(String stack) {
+    return it -> it.stack().equals(stack) && !stack.isEmpty();
   }
 
+  /// Checks before a change whose target the user has chosen. The result never fails, because such
+  /// a change must work even if the reports are unavailable.
+  ///
   /// @param isMeant selects whole stacks
   public static CompletableFuture<?> record(ManagerAccess manager, Predicate<Service> isMeant) {
-    return record(manager, isMeant, _ -> true);
+    return ClusterWrites.limited(record(manager, isMeant, _ -> true))
+        .exceptionally(BlameRecorder::logged);
   }
 
-  /// The result never fails, because a rollback must work even if the reports are unavailable.
-  ///
+  /// Checks before a rollback whose target skep chooses. The result fails if the check does,
+  /// because a missing mark could lead that rollback to a bad release.
+  static CompletableFuture<?> require(ManagerAccess manager, Predicate<Service> isMeant) {
+    return ClusterWrites.limited(record(manager, isMeant, _ -> true))
+        .exceptionallyCompose(failure -> {
+          logged(failure);
+          return CompletableFuture.failedFuture(
+              isOfStore(failure)
+                  ? failure
+                  : new ControlException(
+                      ControlException.Kind.PRECONDITION,
+                      "the leader cannot check which releases are bad, so it has chosen none",
+                      "run the command again, or name the target with --to"));
+        });
+  }
+
+  /// Whether the write was refused, as at a change of leader. Clients repeat their request then.
+  private static boolean isOfStore(Throwable failure) {
+    var cause = Failures.unwrap(failure);
+    return cause instanceof StoreException || cause instanceof ControlException;
+  }
+
+  private static Set<String> logged(Throwable failure) {
+    LOG.log(
+        isOfStore(failure) ? Level.DEBUG : Level.WARNING,
+        "cannot record which releases are bad: " + Failures.message(Failures.unwrap(failure)));
+    return Set.of();
+  }
+
   /// @param mayWrite tests the id of a revision
   /// @return the ids of the revisions whose marks are due, written or not
   private static CompletableFuture<Set<String>> record(
@@ -108,8 +146,7 @@ public final class BlameRecorder {
                       "blame-%d-%s".formatted(state.revision(), marks.getFirst().id()),
                       new ControlRequest.StoreResult(marks))
                   .thenApply(_ -> ids);
-        })
-        .exceptionally(_ -> Set.of());
+        });
   }
 
   private static boolean isCurrent(ManagerAccess manager, Service service) {

@@ -97,9 +97,13 @@ public final class RevisionEndpoints {
 
   private static CompletableFuture<?> recordBlame(
       ManagerAccess manager, Call call, boolean isStack) {
-    return isStack
-        ? BlameRecorder.record(manager, call.id())
-        : BlameRecorder.record(manager, Lookup.service(manager.state(), call.id()));
+    var group =
+        isStack
+            ? BlameRecorder.inStack(call.id())
+            : BlameRecorder.groupOf(Lookup.service(manager.state(), call.id()));
+    return call.flag("plain")
+        ? BlameRecorder.require(manager, group)
+        : BlameRecorder.record(manager, group);
   }
 
   private static ControlRequest request(Call call, boolean isStack) {

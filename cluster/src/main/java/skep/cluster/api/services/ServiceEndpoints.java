@@ -89,10 +89,14 @@ public final class ServiceEndpoints {
     long version = call.version("service");
     boolean isRollback = isRollback(call);
     var service = Lookup.service(writes.manager().state(), call.id());
-    var recorded =
-        isRollback || (service.rules().triesNewVersions() && !call.flag("dryRun"))
-            ? BlameRecorder.record(writes.manager(), service)
-            : CompletableFuture.completedFuture(null);
+    boolean isOfUp = service.rules().triesNewVersions();
+    var group = BlameRecorder.groupOf(service);
+    CompletableFuture<?> recorded = CompletableFuture.completedFuture(null);
+    if (isRollback && isOfUp) {
+      recorded = BlameRecorder.require(writes.manager(), group);
+    } else if (isRollback || (isOfUp && !call.flag("dryRun"))) {
+      recorded = BlameRecorder.record(writes.manager(), group);
+    }
     return recorded.thenCompose(_ -> update(writes, call, service, version, isRollback));
   }
 

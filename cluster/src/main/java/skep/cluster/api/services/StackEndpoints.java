@@ -204,7 +204,7 @@ public final class StackEndpoints {
     var document = call.body(StackDocument.class);
     return call.flag("dryRun")
         ? deployStack(writes, call, document)
-        : BlameRecorder.record(writes.manager(), call.id())
+        : BlameRecorder.record(writes.manager(), BlameRecorder.inStack(call.id()))
             .thenCompose(_ -> deployStack(writes, call, document));
   }
 

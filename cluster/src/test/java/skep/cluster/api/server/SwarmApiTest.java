@@ -41,6 +41,7 @@ import skep.core.overlay.table.OverlayTable;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
+import skep.model.ClusterObject;
 import skep.model.ClusterSpec.RaftConfig;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -49,6 +50,7 @@ import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.NodeDescription;
 import skep.model.Service;
+import skep.model.ServiceRevision;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.protocol.ManagerReport;
@@ -558,6 +560,25 @@ class SwarmApiTest {
     var request = (ControlRequest.UpdateCluster) manager.submitted.getFirst();
     assertThat(request.secrets().workerToken()).contains("new-worker-token");
     assertThat(request.secrets().managerToken()).isEmpty();
+  }
+
+  @Test
+  void only_a_rollback_with_a_named_target_works_while_the_blame_is_unknown() {
+    var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
+    var web = SampleSwarm.service("s9", "shop_web", 1);
+    var spec = web.spec().withLabels(labels);
+    manager.write(draft -> {
+      draft.put(web.withSpec(spec));
+      draft.put(ServiceRevision.of("s9", 1, 1, NOW, spec));
+    });
+    manager.reportsFail = true;
+
+    var refused = call("POST", "/skep/stacks/shop/rollback?to=1&plain=1", "");
+
+    assertThat(refused.text()).contains("cannot check which releases are bad", "--to");
+    assertThat(manager.submitted).isEmpty();
+    call("POST", "/skep/stacks/shop/rollback?to=1", "");
+    assertThat(manager.submitted).hasSize(1);
   }
 
   @Test
