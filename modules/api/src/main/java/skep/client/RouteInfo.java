@@ -117,8 +117,16 @@ public record RouteInfo(
     return !maintenance.isEmpty();
   }
 
+  /// Whether nodes answer the route, but have no task to pass its requests to.
+  public boolean lacksTasks() {
+    return state.equals(SERVING) && targetPort != 0 && tasks.isEmpty();
+  }
+
   /// The state for people. A fault does not hide the maintenance.
   public String stateText() {
+    if (lacksTasks()) {
+      return "no task";
+    }
     return isInMaintenance() && !state.equals(MAINTENANCE) ? state + ", " + MAINTENANCE : state;
   }
 

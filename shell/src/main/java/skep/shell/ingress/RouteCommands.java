@@ -100,7 +100,7 @@ public final class RouteCommands {
       lines.add("Route:\t\t" + route.route());
       lines.add("Service:\t" + route.service());
       lines.add("Target:\t\t" + route.targetPort() + "/tcp");
-      lines.add("State:\t\t" + route.state());
+      lines.add("State:\t\t" + (route.lacksTasks() ? route.stateText() : route.state()));
       lines.given("Maintenance:\t", route.maintenance());
       lines.given("TLS:\t\t", route.tls());
       lines.given("Options:\t", String.join(", ", route.options()));

@@ -77,7 +77,9 @@ final class ProjectNews {
       var name = route.route();
       if (route.state().equals(RouteInfo.FAILING) && failingRoutes.add(name) && hasSeenRoutes) {
         news.add(because("route " + name + " is failing", String.join("; ", route.notes())));
-      } else if (route.state().equals(RouteInfo.SERVING) && failingRoutes.remove(name)) {
+      } else if (route.state().equals(RouteInfo.SERVING)
+          && !route.notes().contains(RouteInfo.NO_TASK)
+          && failingRoutes.remove(name)) {
         news.add("route " + name + " is no longer failing");
       }
     }
@@ -112,7 +114,8 @@ final class ProjectNews {
   }
 
   private static String sentence(Deployment ended) {
-    var commit = ended.source().shortCommit();
+    // An `up` that changes no service judges the running release again, which keeps its commit.
+    var commit = ended.changesServices() ? ended.source().shortCommit() : "";
     var verdict =
         ended.verdict() == DeploymentVerdict.ROLLED_BACK
             ? "was rolled back"

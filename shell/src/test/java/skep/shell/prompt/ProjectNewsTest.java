@@ -24,6 +24,7 @@ import skep.shell.CommandsForTests;
 import skep.shell.Views;
 import skep.shell.line.Completer;
 import skep.shell.line.Names;
+import skep.shell.rules.SampleGit;
 
 /// What the shell announces, shows and completes of a project.
 final class ProjectNewsTest {
@@ -130,6 +131,24 @@ final class ProjectNewsTest {
       assertThat(releases.getFirst()).contains(" current");
       assertThat(releases.getLast()).startsWith("1 succeeded in ");
       assertThat(offered("stack rollback shop --to ", names)).isEqualTo(releases);
+    }
+  }
+
+  @Test
+  void an_up_that_changes_no_service_gives_the_release_no_other_commit() throws IOException {
+    try (var swarm = new VirtualSwarm()) {
+      up(swarm, "idle", 0);
+      up(swarm, "exit 3", 1);
+      var news =
+          new ProjectNews(swarm.now(), stack -> StacksApi.revisions(stack).from(swarm.client()));
+      swarm.pass(Duration.ofSeconds(5));
+      SampleGit.git(directory, "init -q -b main");
+      SampleGit.git(directory, "add .");
+      SampleGit.git(directory, "commit -qm first");
+
+      up(swarm, "idle", 0);
+
+      assertThat(heard(swarm, news)).containsExactly("release 2 of shop succeeded");
     }
   }
 

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /// Runs git with one author and date, so that equal commits have equal ids in every run.
-final class SampleGit {
+public final class SampleGit {
   private static final String DATE = "2026-12-24T07:00:00Z";
 
   private SampleGit() {}
 
-  static void git(Path checkout, String words) throws IOException {
+  public static void git(Path checkout, String words) throws IOException {
     var command =
         new ArrayList<>(List.of("git", "-c", "user.name=Ann", "-c", "user.email=a@a.test"));
     command.addAll(List.of(words.split(" ")));
