@@ -1,9 +1,13 @@
 package skep.shell.project;
 
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import skep.common.Exit;
 import skep.common.ServicesApi;
 import skep.common.StacksApi;
+import skep.common.UserError;
+import skep.common.WorkingDirectory;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.project.data.ProjectName;
@@ -26,7 +30,7 @@ import skep.shell.stack.ComposeFlags;
 public record CommandProject(ProjectOptions given, ProjectName name, Optional<OriginGuard> guard) {
   /// @param services the only ones wanted; none: all
   /// @throws ComposeException if there is no project
-  /// @throws skep.common.UserError with exit code 9 if the user has to agree, and has not
+  /// @throws UserError with exit code 9 if the user has to agree, and has not
   public static CommandProject open(
       CommandContext context, Arguments arguments, List<String> services) throws ComposeException {
     var given = options(context, arguments, services);
@@ -34,6 +38,9 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
     prefetch(context, new ProjectName(context, given).stack(), use);
     var name = ProjectName.find(context, given);
     boolean isNamed = !given.name().isEmpty();
+    if (isNamed && use.writes()) {
+      requireFiles(context, arguments);
+    }
     if (!use.writes() || (use == ProjectUse.CHANGES && isNamed)) {
       return new CommandProject(given, name, Optional.empty());
     }
@@ -44,6 +51,20 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
         given,
         name,
         OriginGuard.check(context, Confirmation.ofOrigin(context, arguments), name.stack(), given));
+  }
+
+  /// A name makes the files unnecessary. But a file that is missing suggests the wrong directory,
+  /// and would skip the check of the origin.
+  private static void requireFiles(CommandContext context, Arguments arguments) {
+    for (var file : arguments.texts(ProjectFlags.FILE.name())) {
+      if (!file.equals("-")
+          && !Files.exists(WorkingDirectory.of(context.console().environment()).resolve(file))) {
+        throw new UserError(
+            Exit.FAILED,
+            "no such file: " + file,
+            "correct --file, or leave it out; nothing was changed");
+      }
+    }
   }
 
   /// Requests what most commands read of a project that has not been renamed.

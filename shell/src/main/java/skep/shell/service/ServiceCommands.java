@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -339,9 +340,10 @@ public final class ServiceCommands {
 
   private static Exit runPs(CommandContext context, Arguments arguments) {
     if (arguments.positionals().isEmpty()) {
-      var all = TasksApi.list().filtered(OutputFlags.filters(arguments, TaskRows.SERVICE_FILTERS));
+      var filters = new TreeMap<>(TasksApi.desired(TaskState.RUNNING));
+      filters.putAll(OutputFlags.filters(arguments, TaskRows.SERVICE_FILTERS));
       TaskRows.prefetch(context);
-      var tasks = context.get(all.filtered(TasksApi.desired(TaskState.RUNNING)));
+      var tasks = context.get(TasksApi.list().filtered(filters));
       var stack = ProjectScope.stack(arguments).orElse("");
       var own =
           tasks.stream().filter(task -> stack.isEmpty() || task.stack().equals(stack)).toList();

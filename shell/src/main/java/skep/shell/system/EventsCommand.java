@@ -25,6 +25,8 @@ import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.health.SafeText;
+import skep.model.ClusterObject.Access;
+import skep.model.ClusterObject.ObjectKind;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
@@ -110,6 +112,18 @@ public final class EventsCommand {
             "write it as KEY=VALUE; keys: " + String.join(", ", FILTERS));
       }
       byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(filter.substring(equals + 1).strip());
+    }
+    var types =
+        ObjectKind.all().stream()
+            .filter(kind -> kind.access() != Access.HIDDEN)
+            .map(ObjectKind::word)
+            .sorted()
+            .toList();
+    for (var type : byKey.getOrDefault("type", List.of())) {
+      if (!types.contains(type)) {
+        throw UserError.usage(
+            "unknown type \"%s\"".formatted(type), "types: " + String.join(", ", types));
+      }
     }
     return byKey;
   }

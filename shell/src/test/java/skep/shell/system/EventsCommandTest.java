@@ -100,4 +100,10 @@ class EventsCommandTest {
             hint:  write it as KEY=VALUE; keys: event, id, name, node, service, type
             """);
   }
+
+  @Test
+  void an_unknown_type_is_refused() {
+    assertThat(Run.of(events(), "events --filter type=container").exits(2).err())
+        .contains("unknown type \"container\"", "task");
+  }
 }
