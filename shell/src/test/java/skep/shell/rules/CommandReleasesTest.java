@@ -326,6 +326,90 @@ final class CommandReleasesTest {
   }
 
   @Test
+  void a_rollback_does_not_bring_back_a_removed_route() throws IOException {
+    deploy(1, 2);
+    skep("service update --label-rm skep.route.admin.test shop_web").exits(0);
+
+    skep("rollback").exits(0);
+
+    assertThat(image()).isEqualTo("v1");
+    assertThat(web().labels())
+        .containsKey("skep.route.shop.test")
+        .doesNotContainKey("skep.route.admin.test");
+  }
+
+  @Test
+  void a_rollback_keeps_the_route_that_has_replaced_a_removed_one() throws IOException {
+    deploy(1, 2);
+    skep("service update --label-rm skep.route.shop.test --label-add skep.route.new.test=80/http shop_web")
+        .exits(0);
+
+    skep("rollback").exits(0);
+
+    assertThat(image()).isEqualTo("v1");
+    assertThat(web().labels())
+        .containsKey("skep.route.new.test")
+        .doesNotContainKey("skep.route.shop.test");
+  }
+
+  @Test
+  void a_rollback_does_not_bring_back_a_removed_port() throws IOException {
+    for (int version = 1; version <= 2; version++) {
+      project.compose(
+          SHOP.formatted(version, 200, "").replace("secrets: [key]", "ports: ['8080:80']"));
+      skep("up").exits(0);
+    }
+    skep("service update --publish-rm 80 shop_web").exits(0);
+
+    skep("rollback").exits(0);
+
+    assertThat(image()).isEqualTo("v1");
+    assertThat(web().spec().endpointSpec().ports()).isEmpty();
+  }
+
+  @Test
+  void a_rollback_of_the_service_undoes_the_removal_of_a_route() throws IOException {
+    deploy(1, 2);
+    skep("service update --label-rm skep.route.admin.test shop_web").exits(0);
+
+    skep("service rollback shop_web").exits(0);
+
+    assertThat(image()).isEqualTo("v2");
+    assertThat(web().labels()).containsKey("skep.route.admin.test");
+  }
+
+  @Test
+  void a_route_without_tasks_is_not_shown_as_serving() throws IOException {
+    deploy(1);
+    assertThat(skep("route ls").out()).contains("serving");
+
+    skep("stop shop_web").exits(0);
+
+    assertThat(skep("route ls").out()).doesNotContain("serving");
+    assertThat(skep("route inspect --pretty shop.test").out()).doesNotContain("serving");
+  }
+
+  @Test
+  void ps_obeys_a_filter_of_the_desired_state() throws IOException {
+    deploy(1, 2);
+
+    assertThat(skep("ps --filter desired-state=shutdown").exits(0).out())
+        .contains("app:v1")
+        .doesNotContain("app:v2");
+    assertThat(skep("ps --filter desired-state=bogus").exits(1).err()).contains("bogus");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"down -p shop -f typo.yaml", "rollback -p shop -f typo.yaml"})
+  void a_missing_file_is_refused_beside_a_name(String line) throws IOException {
+    deploy(1, 2);
+
+    assertThat(skep(line).exits(1).err()).contains("typo.yaml");
+
+    assertThat(image()).isEqualTo("v2");
+  }
+
+  @Test
   void a_failing_version_does_not_become_good_by_losing_its_routes() throws IOException {
     deploy(1);
     skep("service update --detach --env-add 'RUN=http 80 500 oops' shop_web").exits(0);

@@ -38,17 +38,25 @@ public final class ReturnedSpecs {
   }
 
   /// What a rollback of the whole stack makes of `target` before [#rolledBack]. It keeps the
-  /// replicas, and the routes to which a command has restricted access.
+  /// replicas, and opens nothing that a command has closed: a route stays restricted, and a route,
+  /// label or port stays removed. Another address may have replaced a removed one, so after a
+  /// removal all routes, labels and ports stay as commands have set them.
   public static ServiceSpec ofRelease(ServiceSpec target, ServiceSpec current) {
     var spec = Revisions.withReplicasOf(target, current);
-    for (var name :
-        current.rules().triesNewVersions() ? current.setByCommand() : List.<String>of()) {
-      if (restricts(current, name)
-          && target.labels().keySet().stream().anyMatch(it -> ServiceSetting.isOfLabel(name, it))) {
+    var names = current.rules().triesNewVersions() ? current.setByCommand() : List.<String>of();
+    for (var name : names) {
+      if (restricts(current, name) && has(target, name)) {
         spec = withSetting(spec, current, name);
       }
     }
-    return spec;
+    boolean hasRemoval = names.stream().anyMatch(it -> has(target, it) && !has(current, it));
+    return hasRemoval ? withCommands(spec, current) : spec;
+  }
+
+  /// Whether the spec has the route, label or port of this name.
+  private static boolean has(ServiceSpec spec, String name) {
+    return spec.labels().keySet().stream().anyMatch(it -> ServiceSetting.isOfLabel(name, it))
+        || spec.endpointSpec().ports().stream().anyMatch(it -> ServiceSetting.isOfPort(name, it));
   }
 
   private static boolean restricts(ServiceSpec spec, String name) {
@@ -93,16 +101,22 @@ public final class ReturnedSpecs {
   public static ServiceSpec takenBack(Service service, ServiceSpec previous) {
     var current = service.spec();
     var spec = service.stack().isEmpty() ? previous : Revisions.withReplicasOf(previous, current);
-    var ports = service.withSpec(spec).containerPorts();
-    for (var name :
-        service.rules().triesNewVersions() ? current.setByCommand() : List.<String>of()) {
+    return KeptBackups.rolledBack(
+        service.rules().triesNewVersions() ? withCommands(spec, current) : spec, current);
+  }
+
+  /// Gives `earlier` the routes, labels and ports that commands have set or removed in `current`.
+  private static ServiceSpec withCommands(ServiceSpec earlier, ServiceSpec current) {
+    var spec = earlier;
+    var ports = Revisions.containerPorts(earlier);
+    for (var name : current.setByCommand()) {
       var next = withSetting(spec, current, name);
       // The earlier version may not listen on a port that it did not have.
-      if (ports.containsAll(service.withSpec(next).containerPorts())) {
+      if (ports.containsAll(Revisions.containerPorts(next))) {
         spec = next;
       }
     }
-    return KeptBackups.rolledBack(spec, current);
+    return spec;
   }
 
   /// Gives `spec` the route, label or port of this name as `source` has or lacks it.

@@ -113,7 +113,7 @@ public final class Revisions {
         && containerPorts(one).equals(containerPorts(other));
   }
 
-  private static List<String> containerPorts(ServiceSpec spec) {
+  static List<String> containerPorts(ServiceSpec spec) {
     return Service.created("", Instant.EPOCH, spec, ClusterObject.Version.NONE).containerPorts();
   }
 
