@@ -1,5 +1,6 @@
 package skep.shell.service;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.common.Exit;
@@ -70,9 +71,15 @@ final class PurgeLogs {
     return Exit.OK;
   }
 
-  /// Returns `names` and the names of the jobs that `run` has created from these services.
+  /// Returns `names` and the names of the jobs that `run` has created from these services, or from
+  /// the services of these stacks. The saved log of such a job names no stack.
   private static List<String> withRuns(CommandContext context, List<String> names) {
-    var prefixes = names.stream().map(RunOutput::jobPrefix).toList();
+    var services = new ArrayList<>(names);
+    purge(context, names, true).forEach(row -> services.add(row.service()));
+    context.get(ServicesApi.list()).stream()
+        .filter(service -> names.contains(service.stack()))
+        .forEach(service -> services.add(service.name()));
+    var prefixes = services.stream().map(RunOutput::jobPrefix).toList();
     var jobs =
         purge(context, List.of(SavedLogs.ALL), true).stream()
             .map(SavedLogs::service)

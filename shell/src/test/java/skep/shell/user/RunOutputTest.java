@@ -132,4 +132,16 @@ final class RunOutputTest {
         .contains("deleted 1 log of shop_web-run-1a2b");
     assertThat(saved()).contains("shop_web2-run-", "shop_migrate").doesNotContain("shop_web-run-");
   }
+
+  @Test
+  void a_purge_of_a_stack_includes_its_detached_runs() {
+    create("shop_web-run-1a2b", JOB);
+    remove("shop_web-run-1a2b");
+    create("shop_x_web-run-1a2b", JOB + "_x");
+    remove("shop_x_web-run-1a2b");
+
+    swarm.skep("service purge-logs shop").exits(0);
+
+    assertThat(saved()).contains("shop_x_web-run-").doesNotContain("shop_web-run-");
+  }
 }
