@@ -191,7 +191,9 @@ public record UserCommands(CommandContext context, Arguments arguments) {
                   ? given
                   : given.equals("-") ? context.console().keyboard().pipedText() : file(given));
       if (found.hasOptions()) {
-        context.warn("warning: %s: options such as from= are not kept".formatted(source));
+        throw UserError.usage(
+            "cannot use %s: skep cannot enforce a key's options, such as from=".formatted(source),
+            "to accept the key without these limits, remove the text before its type");
       }
       return found.keys();
     } catch (IOException e) {

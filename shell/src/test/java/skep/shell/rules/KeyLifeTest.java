@@ -145,4 +145,13 @@ final class KeyLifeTest {
       assertThat(run.exit()).as("%s: %s", line, run.err()).isNotEqualTo(2);
     }
   }
+
+  @Test
+  void a_key_whose_options_would_be_lost_is_refused() throws IOException {
+    Files.writeString(directory.resolve("4.pub"), "from=\"192.0.2.1\" " + SampleKeys.line(1));
+
+    assertThat(root("user add ci --role view --key #4.pub").exits(2).err()).contains("from=");
+
+    assertThat(swarm.state().object(User.KIND, "ci")).isEmpty();
+  }
 }

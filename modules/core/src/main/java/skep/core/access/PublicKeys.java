@@ -30,7 +30,7 @@ public final class PublicKeys {
 
   private PublicKeys() {}
 
-  /// @param hasOptions whether a line began with options such as `from="..."`, which are dropped
+  /// @param hasOptions whether a line began with options such as `from="..."`
   public record KeyList(List<UserKey> keys, boolean hasOptions) {}
 
   /// Reads a `.pub` file, an `authorized_keys` file, or the format that PuTTY exports.
