@@ -137,6 +137,19 @@ final class ExecStreamsProcessTest {
   }
 
   @Test
+  void a_file_that_the_command_would_not_get_is_refused() throws IOException {
+    var text =
+        sh(
+            """
+            echo a > lines; echo b >> lines
+            skep exec db echo ran < lines; echo code=$?
+            while read x; do skep exec db echo got $x; done < lines
+            """);
+
+    assertThat(text).contains(WARNING, "code=2", "got a\ngot b\n").doesNotContain("ran\n");
+  }
+
+  @Test
   void a_closed_input_is_empty() throws IOException {
     assertThat(sh("skep exec db cat <&-")).isEqualTo("finished\n");
   }

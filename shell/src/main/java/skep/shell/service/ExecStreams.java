@@ -55,7 +55,15 @@ record ExecStreams(boolean hasInput, boolean isTty) {
 
   /// Runs the command, and warns once if input is waiting that the command does not get. It checks
   /// again at the end, because a slow producer may have written nothing at the start.
+  ///
+  /// @throws UserError if the input is a file that nothing has read yet. Such a file belongs to no
+  ///   loop around skep, and a restore would succeed without its dump
   Exit watching(Console console, Supplier<Exit> command) {
+    if (!hasInput && Terminals.isUnreadFile(console.keyboard().input())) {
+      throw UserError.usage(
+          "standard input is a file, which the command would not get",
+          "-T sends it, and </dev/null runs the command without it");
+    }
     boolean isSettled = hasInput || warnOfInput(console);
     try {
       return command.get();

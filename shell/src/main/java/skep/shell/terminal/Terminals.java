@@ -1,6 +1,7 @@
 package skep.shell.terminal;
 
 import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,17 @@ public final class Terminals {
   /// Whether `in` is this process's standard input, and that is a terminal.
   public static boolean isTyped(InputStream in) {
     return in.equals(System.in) && isTerminal(0);
+  }
+
+  /// Whether `in` is this process's standard input, and that is at the start of a file with data.
+  public static boolean isUnreadFile(InputStream in) {
+    try {
+      // Closing the stream would close the descriptor.
+      var file = new FileInputStream(FileDescriptor.in).getChannel();
+      return in.equals(System.in) && file.position() == 0 && file.size() > 0 && in.available() > 0;
+    } catch (IOException _) {
+      return false; // A pipe has no position.
+    }
   }
 
   /// A view of `in` whose `close` leaves `in` open. On a terminal it also ends a waiting read,
