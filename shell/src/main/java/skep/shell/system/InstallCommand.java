@@ -87,7 +87,7 @@ final class InstallCommand {
     withJava |= RuntimeImage.canReduce(javaHome) && needsRuntime(prefix, javaHome);
     requireNotOlder(arguments.text("--jar"), prefix.resolve(JAR));
     if (prefix.equals(Path.of(DEFAULT_PREFIX))) {
-      requireSameRelease(arguments.text("--jar"), Path.of("/opt/skep/current/skep.jar"));
+      requireSameBuild(arguments.text("--jar"), Path.of("/opt/skep/current/skep.jar"));
     }
     if (arguments.isOn("--dry-run")) {
       texts.keySet().forEach(file -> context.line(prefix.resolve(file).toString()));
@@ -112,22 +112,27 @@ final class InstallCommand {
     return Exit.OK;
   }
 
-  /// The launcher prefers the jar that bootstrap has installed, so another release would never run.
+  /// The launcher prefers the jar that bootstrap has installed, so another build would never run.
   ///
   /// @param given path of the jar to install; empty: of this program
-  static void requireSameRelease(String given, Path bootstrapped) {
+  static void requireSameBuild(String given, Path bootstrapped) {
     if (!Files.exists(bootstrapped)) {
       return;
     }
     var present = ProgramJar.version(bootstrapped);
     try (var jar = ProgramJar.of(given)) {
-      if (!jar.version().equals(present)) {
+      if (Files.mismatch(jar.path(), bootstrapped) >= 0) {
         throw new UserError(
             Exit.CONFLICT,
-            "this host runs skep %s from %s, which bootstrap manages, and would not run skep %s; nothing was changed"
-                .formatted(present, bootstrapped, jar.version()),
+            "this host runs skep %s from %s, which bootstrap manages, and would not run %s; nothing was changed"
+                .formatted(
+                    present,
+                    bootstrapped,
+                    jar.version().equals(present) ? "another build" : "skep " + jar.version()),
             "upgrade the host with `skep bootstrap apply` of the newer skep");
       }
+    } catch (IOException e) {
+      throw UserError.unreadable(bootstrapped.toString(), e, "");
     }
   }
 

@@ -123,14 +123,18 @@ class InstallCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0.9.0", "0.12.0"})
-  void a_host_that_bootstrap_manages_takes_no_other_release(String version) throws IOException {
+  void a_host_that_bootstrap_manages_takes_no_other_build(String version) throws IOException {
     var given = jar("given.jar", "one").toString();
     var other = jar("other.jar", "two", version);
 
-    assertThatThrownBy(() -> InstallCommand.requireSameRelease(given, other))
+    assertThatThrownBy(() -> InstallCommand.requireSameBuild(given, other))
         .hasMessageContainingAll("runs skep " + version, "would not run skep 0.11.0");
-    InstallCommand.requireSameRelease(given, jar("same.jar", "three"));
-    InstallCommand.requireSameRelease(given, directory.resolve("absent.jar"));
+    var otherBuild = jar("build.jar", "three");
+    assertThatThrownBy(() -> InstallCommand.requireSameBuild(given, otherBuild))
+        .hasMessageContaining("another build");
+    InstallCommand.requireSameBuild(
+        given, Files.copy(Path.of(given), directory.resolve("same.jar")));
+    InstallCommand.requireSameBuild(given, directory.resolve("absent.jar"));
   }
 
   @Test
