@@ -84,9 +84,10 @@ final class HostsOptions {
       if (arguments.has("--file")
           && arguments.has("--swarm")
           && !arguments.text("--swarm").equals(inventory.cluster())) {
-        context.warn(
-            "warning: --swarm has no effect with --file, so the swarm is %s; to change that, set `swarm:` in the file"
-                .formatted(inventory.cluster()));
+        throw UserError.usage(
+            "--swarm names %s, but the file is of the swarm %s"
+                .formatted(arguments.text("--swarm"), inventory.cluster()),
+            "leave out one of --swarm and --file, or set `swarm:` in the file");
       }
       return withFlags(inventory, arguments);
     } catch (InventoryException e) {

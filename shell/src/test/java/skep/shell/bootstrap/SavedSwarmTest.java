@@ -97,13 +97,13 @@ class SavedSwarmTest {
   }
 
   @Test
-  void a_flag_that_names_another_swarm_than_the_file_gets_a_warning() {
+  void a_flag_that_names_another_swarm_than_the_file_is_refused() {
     var file = " -f " + HostsOptions.saved(contexts.places(), "skep");
 
     for (var line : List.of("status", "check", "apply", "reset")) {
-      assertThat(run("skep", line + file + " --swarm prod").err())
-          .containsOnlyOnce("--swarm has no effect with --file, so the swarm is skep");
-      assertThat(run("skep", line + file + " --swarm skep").err()).doesNotContain("no effect");
+      assertThat(run("skep", line + file + " --swarm prod").exits(2).err())
+          .containsOnlyOnce("--swarm names prod, but the file is of the swarm skep");
+      assertThat(run("skep", line + file + " --swarm skep").err()).doesNotContain("--swarm names");
     }
   }
 
