@@ -183,13 +183,17 @@ final class ChangedNetworksTest {
   }
 
   @Test
-  void stack_deploy_only_warns() throws IOException {
+  void stack_deploy_is_refused_until_its_advice_is_obeyed() throws IOException {
     write(1, "");
     var deploy = "stack deploy -c %s %s".formatted(project.path().resolve("compose.yaml"), name);
     skep(deploy).exits(0);
     write(1, INTERNAL);
 
-    assertThat(skep(deploy).exits(0).err()).contains("`skep stack rm %s`".formatted(name));
+    assertThat(skep(deploy).exits(4).err()).contains("`skep stack rm %s`".formatted(name));
+
+    skep("stack rm " + name).exits(0);
+    skep(deploy).exits(0);
+    assertThat(network().spec().isInternal()).isTrue();
   }
 
   @Test

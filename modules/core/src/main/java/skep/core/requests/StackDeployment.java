@@ -234,7 +234,8 @@ final class StackDeployment {
   }
 
   /// Creates the network if the stack lacks it. An existing network cannot change, so different
-  /// settings only cause a warning.
+  /// settings only cause a warning, unless they were to protect its traffic. For `up`, the planner
+  /// refuses that earlier, because a restore has to go on.
   private void applyNetwork(NetworkSpec spec) {
     var existing = find(Network.KIND, spec.name()).filter(this::isOwn);
     if (existing.isEmpty()) {
@@ -249,6 +250,17 @@ final class StackDeployment {
     unchanged++;
     if (!existing.get().spec().isAlike(spec)) {
       boolean isUp = request.services().stream().allMatch(it -> it.rules().deploysInOrder());
+      if (!isUp
+          && ((spec.isInternal() && !existing.get().spec().isInternal())
+              || (spec.driver().options().containsKey(Network.ENCRYPTED)
+                  && !existing.get().isEncrypted()))) {
+        throw new ControlException(
+            ControlException.Kind.PRECONDITION,
+            "the file makes network %s internal or encrypted, but a deployed network cannot change"
+                .formatted(spec.name()),
+            "run `skep stack rm %s`, and deploy again; nothing was changed"
+                .formatted(request.stack()));
+      }
       warnings.add(
           "network %s keeps its settings, which differ from the file: only `skep %s %s` and a"
                   .formatted(spec.name(), isUp ? "down -p" : "stack rm", request.stack())
