@@ -63,11 +63,7 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
   public static UpRun open(CommandContext context, UpFlags flags, List<String> keys) {
     var arguments = flags.arguments();
     if (!arguments.isOn("--dry-run") && arguments.isOn("--exit-code")) {
-      if (!arguments.command().followsCompose()) {
-        throw UserError.usage("--exit-code needs --dry-run", "add --dry-run; nothing was changed");
-      }
-      // Released versions of the Compose commands accept this combination, so they only warn.
-      context.warn("warning: --exit-code has no effect without --dry-run");
+      throw UserError.usage("--exit-code needs --dry-run", "add --dry-run; nothing was changed");
     }
     var target = readTarget(context, arguments, CommandProject.options(context, arguments, keys));
     context.result().put("Project", Value.of(target.name().stack()));

@@ -161,14 +161,14 @@ final class JsonResultsTest {
   }
 
   @Test
-  void compose_ends_its_events_for_pending_changes_and_warns_of_a_lone_exit_code()
+  void compose_ends_its_events_for_pending_changes_and_refuses_a_lone_exit_code()
       throws IOException {
     var lone = project("lone", "command: idle");
     var dry = swarm.skep(lone.line("compose up --progress json --dry-run --exit-code")).exits(10);
     assertThat(dry.err()).contains("\"Created\"");
 
-    assertThat(swarm.skep(lone.line("compose up -d --exit-code")).exits(0).err())
-        .contains("warning: --exit-code has no effect without --dry-run");
+    assertThat(swarm.skep(lone.line("compose up -d --exit-code")).exits(2).err())
+        .contains("--exit-code needs --dry-run");
   }
 
   @Test
