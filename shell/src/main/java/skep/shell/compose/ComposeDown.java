@@ -127,7 +127,8 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     var arguments = stack.arguments();
     var progress = ComposeArguments.progress(stack.context(), arguments);
     boolean isDry = ComposeArguments.isDry(arguments);
-    var volumes = arguments.isOn("--volumes") ? volumes() : List.<VolumeInfo>of();
+    var undecided = new ArrayList<String>();
+    var volumes = arguments.isOn("--volumes") ? volumes(undecided) : List.<VolumeInfo>of();
     var deleted = volumes.stream().map(VolumeInfo::name).toList();
     var staying =
         stack.deployed().stream()
@@ -189,7 +190,14 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
         new SiteMove(progress).forget(stack.name());
       }
     }
-    return Exit.OK;
+    for (var name : undecided) {
+      stack
+          .context()
+          .warn(
+              "error: volume %s stays, because only the project's files tell whether to delete it; run this command in a checkout"
+                  .formatted(name));
+    }
+    return undecided.isEmpty() ? Exit.OK : Exit.FAILED;
   }
 
   /// @param staying names of the services that are not removed
@@ -204,7 +212,9 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
 
   /// What Compose would delete: the volumes that the files declare, and the anonymous ones. The
   /// copies of the project's directories stand for bind mounts, and go only with `--purge`.
-  private List<VolumeInfo> volumes() {
+  ///
+  /// @param undecided gets the names of the volumes that stay only because the files are missing
+  private List<VolumeInfo> volumes(List<String> undecided) {
     var all = new VolumeClient(stack.context()).all();
     var aliases = VolumeAliases.of(stack.name(), all);
     // Without its `external: true`, a volume would look like the project's own.
@@ -223,11 +233,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
           }
         });
     boolean hasFiles = files.complete().get("services").isTrue();
-    if (!hasFiles && !purges()) {
-      stack
-          .context()
-          .warn("warning: without the project's files, only anonymous volumes are deleted");
-    }
+
     var users = new TreeSet<String>();
     leaving.forEach(service -> users.add(service.name()));
     if (isWhole()) {
@@ -240,9 +246,14 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
               || isAnonymous(volume)
               || (purges() && isCreatedByProject(volume));
       var owner = VolumeCensus.projectOf(volume);
-      if (!isMeant && purges() && !hasFiles && owner.equals(stack.name())) {
-        var text = " stays, because it may be external; run this command in a checkout";
-        stack.context().warn("warning: volume " + volume.name() + text);
+      // A mounted volume that the project has not created is known to be external.
+      boolean mayBeOwn = isCreatedByProject(volume) || volume.services().isEmpty();
+      if (!isMeant
+          && !hasFiles
+          && mayBeOwn
+          && owner.equals(stack.name())
+          && users.containsAll(volume.services())) {
+        undecided.add(volume.name());
       }
       if (external.contains(volume.name()) || !isMeant) {
         continue;

@@ -242,7 +242,7 @@ final class CopiesImagesTest {
     as(PREVIEWS, "compose -p shop-pr-1 down --rmi all").exits(0);
     var purge = "compose -p shop-pr-1 down --purge --confirm shop-pr-1";
     var away = Files.move(directory.resolve("compose.yaml"), directory.resolve("away"));
-    assertThat(as(PREVIEWS, purge).exits(0).err())
+    assertThat(as(PREVIEWS, purge).exits(1).err())
         .contains("volume shop-pr-1_data stays", "in a checkout");
 
     Files.move(away, directory.resolve("compose.yaml"));

@@ -238,6 +238,24 @@ final class PreviewRecipeTest {
   }
 
   @Test
+  void a_deletion_that_leaves_volumes_for_lack_of_the_files_fails() throws IOException {
+    write("services: {editor: {image: postgres, volumes: ['data:/notes']}}\nvolumes: {data: {}}");
+    admin("up -p notes").exits(0);
+    var file = root.resolve("checkout/compose.yaml");
+    var text = Files.readString(file);
+    Files.delete(file);
+
+    for (var flag : List.of("--volumes", "--purge")) {
+      assertThat(admin("compose -p notes down --yes " + flag).exits(1).err())
+          .contains("volume notes_data stays", "in a checkout");
+    }
+
+    Files.writeString(file, text);
+    admin("compose -p notes down --yes --purge").exits(0);
+    admin("volume inspect notes_data").exits(3);
+  }
+
+  @Test
   void only_a_new_service_with_a_volume_needs_an_administrator_under_a_verify_command()
       throws IOException {
     var project =
