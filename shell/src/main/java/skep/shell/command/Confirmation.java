@@ -92,7 +92,7 @@ public final class Confirmation {
         arguments.command().fullName(),
         arguments.parsed(ORIGIN.name(), name -> name),
         arguments.isOn(DryRunFlag.NAME),
-        arguments.isOn("--yes"),
+        arguments.isOn("--yes") || arguments.untracked().isOn("--use-directory"),
         (namesProject && context.listener().hasNamedSwarm()) || context.isDockerPlugin(),
         arguments.isOn("--volumes"),
         arguments.command().option("--project-name").isPresent());

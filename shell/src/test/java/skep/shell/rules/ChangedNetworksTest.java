@@ -221,7 +221,7 @@ final class ChangedNetworksTest {
 
     skep("rollback").exits(0);
     assertThat(swarm.container(name + "_db").variable("VERSION")).contains("1");
-    assertThat(skep("up --restore").exits(0).err()).contains("keeps its settings");
+    assertThat(skep("up --restore").exits(4).err()).contains("cannot change");
     skep("up").exits(4);
   }
 }

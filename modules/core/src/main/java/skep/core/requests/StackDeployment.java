@@ -234,8 +234,8 @@ final class StackDeployment {
   }
 
   /// Creates the network if the stack lacks it. An existing network cannot change, so different
-  /// settings only cause a warning, unless they were to protect its traffic. For `up`, the planner
-  /// refuses that earlier, because a restore has to go on.
+  /// settings only cause a warning, unless they were to protect its traffic. The planner of `up`
+  /// refuses that already before a build.
   private void applyNetwork(NetworkSpec spec) {
     var existing = find(Network.KIND, spec.name()).filter(this::isOwn);
     if (existing.isEmpty()) {
@@ -250,10 +250,9 @@ final class StackDeployment {
     unchanged++;
     if (!existing.get().spec().isAlike(spec)) {
       boolean isUp = request.services().stream().allMatch(it -> it.rules().deploysInOrder());
-      if (!isUp
-          && ((spec.isInternal() && !existing.get().spec().isInternal())
-              || (spec.driver().options().containsKey(Network.ENCRYPTED)
-                  && !existing.get().isEncrypted()))) {
+      if ((spec.isInternal() && !existing.get().spec().isInternal())
+          || (spec.driver().options().containsKey(Network.ENCRYPTED)
+              && !existing.get().isEncrypted())) {
         throw new ControlException(
             ControlException.Kind.PRECONDITION,
             "the file makes network %s internal or encrypted, but a deployed network cannot change"
