@@ -138,7 +138,10 @@ final class EnvCommandsTest {
         .contains("is not a size")
         .doesNotContain("hush");
 
-    var shadowed = swarm.skep(Map.of("MODE", "c"), "up --no-wait --project-directory " + directory);
+    var shadowed =
+        swarm.skep(
+            Map.of("MODE", "c"),
+            "up --no-wait --change-value MODE --project-directory " + directory);
     assertThat(shadowed.exits(0).err()).contains("overrides the swarm's MODE");
     assertThat(here("env ls").out()).containsPattern("MODE +web \\(other value\\)");
     assertThat(here("env set --no-wait MODE=b").exits(0).err())
@@ -164,7 +167,7 @@ final class EnvCommandsTest {
     here("env set X=1").exits(0);
     assertThat(env("back_a") + env("back_b")).contains("X=new-1", "X=old-1");
 
-    skep("stack rollback --to 1 back").exits(0);
+    skep("stack rollback --yes --to 1 back").exits(0);
     here("env set --no-wait Y=2").exits(0);
     assertThat(env("back_a")).contains("X=old-0", "Y=2");
     here("env set --no-wait X=1").exits(0);

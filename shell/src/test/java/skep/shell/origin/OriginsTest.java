@@ -107,8 +107,8 @@ final class OriginsTest {
     in("wiki", UP).exits(0);
     sh("project wiki wiki:2");
     in("wiki", UP).exits(0);
-    in("wiki", "scale --detach web=2").exits(0);
-    in("wiki", "stack rollback --detach --to 1 wiki").exits(0);
+
+    in("wiki", "stack rollback --detach --yes --to 1 wiki").exits(0);
 
     var format =
         " --format '{{.Revision}} {{len .Commit}} {{.Author}} {{.Uncommitted}} {{.Rollback}}'";

@@ -109,7 +109,8 @@ final class BadReleasesTest {
 
     crash();
     assertThat(advice()).doesNotContain("skep rollback", "service rollback");
-    assertThat(skep("rollback --to 3").exits(0).err())
+    skep("rollback --to 3").exits(9);
+    assertThat(skep("rollback --yes --to 3").exits(0).err())
         .contains("warning: release 3 of shop turned out bad");
     assertThat(version()).isEqualTo("v3");
   }

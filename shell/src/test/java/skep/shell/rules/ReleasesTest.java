@@ -142,7 +142,8 @@ final class ReleasesTest {
     assertThat(skep("rollback --to 2", "n").exits(9).err()).contains(warning);
     assertServes("v3");
 
-    var script = skep("rollback --to 2").exits(1);
+    skep("rollback --to 2").exits(9);
+    var script = skep("rollback --yes --to 2").exits(1);
 
     assertThat(script.err()).contains(warning, "status 500").doesNotContain("skep rollback");
     swarm.pass(Duration.ofMinutes(1));

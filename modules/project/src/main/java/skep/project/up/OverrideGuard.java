@@ -3,6 +3,7 @@ package skep.project.up;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.base.text.ShellWords;
 import skep.common.Danger;
@@ -22,13 +23,12 @@ import skep.protocol.tree.Utf8Paths;
 /// that this run leaves out, usually has the settings for production.
 record OverrideGuard(
     PlanContext context, UpOptions options, ComposeApp app, List<DeployedPart> parts) {
+  /// @param isDeployed tests whether this run deploys a service
   /// @return whether it has warned
   /// @throws skep.common.UserError with exit code 9 if consent is missing
-  boolean check(ProjectOptions given) {
+  boolean check(ProjectOptions given, Predicate<String> isDeployed) {
     var replaced =
-        parts.stream()
-            .filter(part -> part.services().stream().anyMatch(app.specs().services()::containsKey))
-            .toList();
+        parts.stream().filter(part -> part.services().stream().anyMatch(isDeployed)).toList();
     var omitted = replaced.stream().flatMap(part -> omittedFiles(part.app())).distinct().toList();
     if ((app.files().size() == 1 && omitted.isEmpty())
         || !given.source().composeFiles().isEmpty()

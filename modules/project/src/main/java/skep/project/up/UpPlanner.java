@@ -222,7 +222,10 @@ final class UpPlanner {
   /// @return whether a warning was printed
   private boolean checkOverride(ProjectOptions projectOptions) {
     return site.after().isEmpty()
-        && new OverrideGuard(context, options, app, values.parts()).check(projectOptions);
+        && new OverrideGuard(context, options, app, values.parts())
+            .check(
+                projectOptions,
+                name -> app.specs().services().containsKey(name) && !adjusted.withholds(name));
   }
 
   /// Returns the names of the deployed services that this run neither deploys nor removes.
