@@ -154,11 +154,15 @@ public final class ImageResolver {
   void refuseFailed() {
     var failed = failed();
     if (!failed.isEmpty()) {
-      throw new UserError(
-          Exit.FAILED,
-          "cannot pull %s: %s".formatted(failed.getFirst().image(), failed.getFirst().error()),
-          "nothing was changed. `skep up --pull missing` deploys the images that the project has");
+      throw cannotPull(failed.getFirst().image(), failed.getFirst().error());
     }
+  }
+
+  static UserError cannotPull(String image, String reason) {
+    return new UserError(
+        Exit.FAILED,
+        "cannot pull %s: %s".formatted(image, reason),
+        "nothing was changed. `skep up --pull missing` deploys the images that the project has");
   }
 
   /// Prints one line for all images with the same reason.
