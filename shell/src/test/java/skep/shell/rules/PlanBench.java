@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import skep.base.Directories;
 import skep.client.ApiClient;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Api;
@@ -109,6 +110,17 @@ final class PlanBench implements AutoCloseable {
     // The volume of a single file has it under its name.
     Files.writeString(
         Files.isDirectory(path) ? path.resolve(file.getFileName()) : path, "by the service\n");
+  }
+
+  /// Deletes the manager's copy of a read-only directory. The running container keeps its files.
+  void loseTree(String service, String target) throws IOException {
+    var unpacked = swarm.container(service).file(target);
+    for (var directory : Directories.list(unpacked.resolve("../..").normalize())) {
+      var manifest = directory.resolve(unpacked.getFileName());
+      if (Files.isRegularFile(manifest)) {
+        Files.delete(manifest);
+      }
+    }
   }
 
   ComposeDirectory here() {

@@ -124,8 +124,10 @@ final class PlanCasesTest {
       case "!kill" -> bench.swarm.killHost(Integer.parseInt(words[1]));
       case "!link" ->
           Files.createSymbolicLink(bench.here().path().resolve(words[1]), Path.of(words[2]));
+      case "!lose" -> bench.loseTree(words[1], words[2]);
       case "!many" -> bench.manyFiles(words[1], Integer.parseInt(words[2]));
       case "!node" -> bench.useNode(Integer.parseInt(words[1]));
+      case "!outage" -> bench.swarm.registry().setDown(true);
       case "!pass" -> bench.swarm.pass(GoDuration.parse(words[1]));
       case "!remote" -> bench.isRemote = Boolean.parseBoolean(words[1]);
       case "!rm" -> Directories.deleteTree(bench.here().path().resolve(words[1]));
