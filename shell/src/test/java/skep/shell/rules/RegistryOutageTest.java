@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.VirtualSwarm;
+import skep.shell.image.SampleImages;
 
 /// Which commands need a registry that is down.
 
@@ -54,6 +55,27 @@ final class RegistryOutageTest {
 
     swarm.skep(byPolicy.line("up --pull missing")).exits(0);
     assertThat(image("strict_web")).isEqualTo(PINNED);
+  }
+
+  @Test
+  void a_pushed_image_excuses_a_failed_pull_only_while_the_service_runs_it() throws IOException {
+    var archive = directory.resolve("image.tar");
+    SampleImages.write(archive, "pushed");
+    swarm.skep("image push --input %s registry.test/both".formatted(archive)).exits(0);
+    var project = project("both", "web: {<<: *base, image: registry.test/both}");
+    swarm.registry().setDown(true);
+    assertThat(swarm.skep(project.line("up --pull always")).exits(0).err())
+        .contains("stays the pushed image");
+    swarm.registry().setDown(false);
+    swarm.skep(project.line("up --pull always")).exits(0);
+    var before = swarm.container("both_web");
+    swarm.registry().setDown(true);
+
+    assertThat(swarm.skep(project.line("up --pull always")).exits(1).err())
+        .contains("cannot pull registry.test/both:latest: connection refused", "--pull missing");
+
+    swarm.skep(project.line("up --pull missing")).exits(0);
+    assertThat(swarm.running("both_web")).containsExactly(before);
   }
 
   @Test

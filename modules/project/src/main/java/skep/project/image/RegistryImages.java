@@ -81,6 +81,8 @@ public record RegistryImages(StackImages pushed, List<Service> deployed) {
     return image.replace('_', '-').equals(service.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"));
   }
 
+  /// A pushed name may exist in no registry, so a failed lookup is only a warning, unless the
+  /// service already runs the registry's image (`hasEarlier`).
   private Optional<ResolvedImage> ask(String image, String login, boolean hasEarlier) {
     var context = pushed.context();
     var response = ImageResolver.ofRegistry(context, image, login);
@@ -92,9 +94,11 @@ public record RegistryImages(StackImages pushed, List<Service> deployed) {
             .map(ResolvedImage::error)
             .filter(error -> !error.isEmpty())
             .orElse("no registry was asked");
+    if (hasEarlier) {
+      throw ImageResolver.cannotPull(image, reason);
+    }
     context.warn(
-        "warning: %s is not pulled, and stays %s: %s"
-            .formatted(image, hasEarlier ? "as it was pulled before" : "the pushed image", reason));
+        "warning: %s is not pulled, and stays the pushed image: %s".formatted(image, reason));
     return Optional.empty();
   }
 
