@@ -251,13 +251,14 @@ final class UpFilesTest {
   }
 
   @Test
-  void a_path_to_send_must_be_in_a_writable_mount() throws IOException {
+  void a_path_to_send_must_be_in_a_mount() throws IOException {
     write("conf/a", "1");
     write("consume/a", "1");
     var mounts = "'./conf:/c:ro', './consume:/consume', '/proc:/host/proc:ro'";
 
     assertThat(up("send", mounts, "--send nothing").exits(2).err()).contains("no such file");
-    assertThat(up("send", mounts, "--send conf/a").exits(2).err()).contains("mounts it writable");
+    assertThat(up("send", mounts, "--send compose.yaml").exits(2).err())
+        .contains("no service of this run mounts it");
     assertThat(up("send", mounts, "--dry-run --send .").exits(0).err())
         .contains("a copy of ./consume", "send_web watches only the node");
   }

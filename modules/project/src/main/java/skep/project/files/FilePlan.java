@@ -38,6 +38,12 @@ final class FilePlan {
   /// What to name after `--send` for the local changes that stay here.
   final List<String> unsent = new ArrayList<>();
 
+  /// Sources of read-only mounts that keep deployed files which this checkout lacks.
+  final Set<String> kept = new LinkedHashSet<>();
+
+  /// Sources of read-only mounts that may lack untracked files, because their tree was unreadable.
+  final Set<String> unknown = new LinkedHashSet<>();
+
   /// Each is one line.
   final List<String> conflicts = new ArrayList<>();
 
@@ -66,12 +72,30 @@ final class FilePlan {
       warnings.add("sockets, pipes and devices are not sent: " + some(local.skipped()));
     }
     warnings.forEach(warning -> context.warn("warning: " + warning));
-    refuse(conflicts, "nothing was changed");
+    requireSafe();
+    if (!kept.isEmpty()) {
+      context.warn(
+          "note: untracked files that this checkout lacks stay as deployed in %s; `%s` removes them"
+              .formatted(some(kept), sendCommand(kept)));
+    }
     if (!copiedOnce.isEmpty()) {
       context.warn(
           ("note: services use a copy of %s on their node; files that you put there later arrive"
                   + " if git tracks them, or with `skep up --send PATH`")
               .formatted(some(copiedOnce)));
+    }
+  }
+
+  /// Refuses a plan that might remove untracked files, or that replaces what a service wrote.
+  void requireSafe() {
+    refuse(conflicts, "nothing was changed");
+    if (!unknown.isEmpty()) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          "cannot read the deployed copy of %s, which may have untracked files that this checkout lacks"
+              .formatted(some(unknown)),
+          "try again, or deploy only what this checkout has with `%s`; nothing was changed"
+              .formatted(sendCommand(unknown)));
     }
   }
 
@@ -119,7 +143,7 @@ final class FilePlan {
   }
 
   /// The command that sends the untracked files at these paths.
-  static String sendCommand(List<String> paths) {
+  static String sendCommand(Collection<String> paths) {
     return paths.stream()
         .map(path -> " --send " + ShellWords.quoted(path))
         .collect(Collectors.joining("", "skep up", ""));

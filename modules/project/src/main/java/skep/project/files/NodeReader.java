@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -105,11 +104,6 @@ public record NodeReader(PlanContext context) {
       stream.writeText(question);
       return stream.readText();
     }
-  }
-
-  /// The sizes of the files that the stack has.
-  Set<Long> deployedSizes(SwarmFacts facts) {
-    return DeployedSizes.of(context, facts);
   }
 
   /// The sizes of the blobs that the leader lacks, by hash.

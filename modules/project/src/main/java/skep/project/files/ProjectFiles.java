@@ -94,7 +94,9 @@ public final class ProjectFiles {
     this.services = ServiceMounts.of(given.services());
     boolean allowsLarge = options.assumesYes() || handling.isMove();
     this.size = new SizeQuestion(context, local, allowsLarge, options.isDry(), consent);
-    this.untracked = UntrackedFiles.of(local, options.sent());
+    var readOnly = binds().stream().filter(it -> !it.isWritable()).map(this::absolute);
+    this.untracked =
+        UntrackedFiles.of(local, options.sent(), readOnly.map(LocalFiles::real).toList());
     this.facts = gather(deployed);
     this.users = new ContainerUsers(reader, facts);
   }
@@ -164,7 +166,7 @@ public final class ProjectFiles {
             new UploadConsent());
     files.rewrite(true);
     files.homes.clear();
-    FilePlan.refuse(files.plan.conflicts, "nothing was changed");
+    files.plan.requireSafe();
     return files;
   }
 
@@ -366,7 +368,7 @@ public final class ProjectFiles {
         writable.add(source);
       }
     });
-    untracked.requireWithin(writable);
+    untracked.requireWithin(Stream.concat(writable.stream(), sources.values().stream()).toList());
     var layout = new MountLayout(writable, existing.keySet());
     sources.forEach((bind, source) -> {
       // Data that is in a volume already needs no directory on this machine.
@@ -393,17 +395,20 @@ public final class ProjectFiles {
       boolean isFile = existing.getOrDefault(root, local.isFile(root));
       volumes.add(new WritableVolume(tools, layout, isFile, own));
     });
+    var omitted = new OmittedFiles(context, local, facts, plan, untracked);
+    var copied = new LinkedHashMap<>(sources);
+    copied.values().removeIf(source -> layout.rootOf(source).isPresent());
+    // A kept file needs a file as its mount point in the copy around it, so it comes first.
+    copied.entrySet().removeIf(each -> omitted.keepsFile(each.getKey(), each.getValue()));
     var copies = new LinkedHashMap<BindMount, ReadOnlyCopy>();
-    sources.forEach((bind, source) -> {
-      if (layout.rootOf(source).isEmpty()) {
-        var files = fileTargets(bind.service(), sources, existing, ofHost);
-        var targets = bind.service().targets();
-        copies.put(bind, new ReadOnlyCopy(local, source, bind.target(), targets, files::contains));
-      }
+    copied.forEach((bind, source) -> {
+      var files = fileTargets(bind.service(), sources, existing, ofHost);
+      var targets = bind.service().targets();
+      copies.put(bind, new ReadOnlyCopy(local, source, bind.target(), targets, files::contains));
     });
     askBeforeReading(copies.values(), secrets);
     volumes.forEach(WritableVolume::plan);
-    var readOnly = new ReadOnlyMounts(local, facts, plan, users);
+    var readOnly = new ReadOnlyMounts(local, facts, plan, users, omitted);
     copies.forEach((bind, copy) -> readOnly.ship(bind, copy));
     secrets.ship();
   }
@@ -432,7 +437,8 @@ public final class ProjectFiles {
     var files = new ArrayList<>(secrets.files());
     copies.forEach(copy -> files.addAll(copy.files()));
     volumes.forEach(volume -> files.addAll(volume.filesToRead()));
-    var unread = new HashSet<>(size.beforeReading(files, () -> reader.deployedSizes(facts)));
+    var unread =
+        new HashSet<>(size.beforeReading(files, () -> DeployedTrees.sizes(context, facts)));
     // A comparison with a volume needs the real hashes.
     volumes.stream()
         .filter(WritableVolume::exists)

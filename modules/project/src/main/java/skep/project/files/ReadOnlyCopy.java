@@ -3,6 +3,7 @@ package skep.project.files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -91,6 +92,24 @@ final class ReadOnlyCopy {
   /// None if the source does not exist.
   Collection<LocalFile> files() {
     return files.values();
+  }
+
+  /// Like [#tree], and marks the files that git does not track.
+  FileTree markedTree(Predicate<String> includes, UnaryOperator<TreeEntry> change) {
+    var git = GitFiles.untrackedIn(name.isEmpty() ? source : source.resolveSibling(""));
+    var entries = new TreeMap<>(tree(includes, change).entries());
+    entries
+        .tailMap("", false)
+        .replaceAll((path, it) -> it.withTracked(!(files.containsKey(path) && git.test(path))));
+    return new FileTree(entries);
+  }
+
+  /// Adds the entries that the tree has room for. If the source is missing, their root is used too.
+  FileTree with(FileTree tree, Map<String, TreeEntry> others) {
+    var entries = new TreeMap<>(tree.entries());
+    entries.compute("", (_, root) -> files.isEmpty() ? others.getOrDefault("", root) : root);
+    others.forEach((path, entry) -> addIfAbsent(entries, path, entry));
+    return new FileTree(entries);
   }
 
   FileTree tree(Predicate<String> includes, UnaryOperator<TreeEntry> change) {

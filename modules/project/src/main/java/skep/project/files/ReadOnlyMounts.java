@@ -8,21 +8,24 @@ import skep.protocol.tree.FileTree.TreeEntry;
 import skep.spec.ProjectMount;
 
 /// Turns read-only mounts of project files into mounts of a tree.
-record ReadOnlyMounts(LocalFiles local, SwarmFacts facts, FilePlan plan, ContainerUsers users) {
+record ReadOnlyMounts(
+    LocalFiles local, SwarmFacts facts, FilePlan plan, ContainerUsers users, OmittedFiles omitted) {
 
   void ship(BindMount bind, ReadOnlyCopy copy) {
     var source = copy.source();
     var service = bind.service();
-    if (copy.files().isEmpty()) {
-      plan.warnings.add(
-          "%s does not exist; %s gets an empty directory there, as with Docker"
-              .formatted(local.display(source), service.name()));
-    }
     var access =
         copy.files().stream().allMatch(file -> FileAccess.isPublic(file.mode()))
             ? FileAccess.KEPT
             : users.access(List.of(service));
-    var tree = copy.tree(path -> !LocalFiles.isFinderFile(path), entry -> shipped(entry, access));
+    var own =
+        copy.markedTree(path -> !LocalFiles.isFinderFile(path), entry -> shipped(entry, access));
+    var tree = omitted.completed(bind, copy, own);
+    if (copy.files().isEmpty() && tree.equals(own) && plan.unknown.isEmpty()) {
+      plan.warnings.add(
+          "%s does not exist; %s gets an empty directory there, as with Docker"
+              .formatted(local.display(source), service.name()));
+    }
     var earlier = copy.tree(_ -> true, entry -> shipped(entry, FileAccess.KEPT));
     var path = ProjectMount.TREES + copy.pathIn(tree);
     var earlierPath = ProjectMount.TREES + copy.pathIn(earlier);

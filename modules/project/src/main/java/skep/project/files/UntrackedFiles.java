@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import skep.base.ProcessDirectory;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -11,8 +12,8 @@ import skep.project.files.LocalFiles.LocalFile;
 import skep.protocol.tree.SyncReport;
 import skep.protocol.tree.Utf8Paths;
 
-/// Files in writable directories that git does not track. They are data, and are sent again only on
-/// request.
+/// Files that git does not track. In writable directories they are data, and are sent again only on
+/// request. In read-only mounts, a request removes those that [OmittedFiles] would keep.
 ///
 /// @param requested the paths of `--send`, absolute
 record UntrackedFiles(LocalFiles local, List<Path> requested) {
@@ -20,14 +21,19 @@ record UntrackedFiles(LocalFiles local, List<Path> requested) {
   private static final long HASHED_BYTES_MAX = 16 << 20;
 
   /// @param paths relative to the project, as `up` names them, or else to the working directory
-  static UntrackedFiles of(LocalFiles local, List<String> paths) {
-    return new UntrackedFiles(local, paths.stream().map(path -> resolve(local, path)).toList());
+  /// @param readOnly sources of the read-only mounts, in which a path may be missing
+  static UntrackedFiles of(LocalFiles local, List<String> paths, List<Path> readOnly) {
+    Predicate<Path> isValid =
+        it -> local.exists(it) || readOnly.stream().anyMatch(LocalFiles.real(it)::startsWith);
+    return new UntrackedFiles(
+        local, paths.stream().map(it -> resolve(local, it, isValid)).toList());
   }
 
-  private static Path resolve(LocalFiles local, String text) {
+  private static Path resolve(LocalFiles local, String text, Predicate<Path> isValid) {
     var inProject = local.project().resolve(Utf8Paths.of(text));
-    var path = local.exists(inProject) ? inProject : ProcessDirectory.absolute(Utf8Paths.of(text));
-    if (text.isEmpty() || !local.exists(path)) {
+    var here = ProcessDirectory.absolute(Utf8Paths.of(text));
+    var path = local.exists(inProject) || !local.exists(here) ? inProject : here;
+    if (text.isEmpty() || !isValid.test(path.normalize())) {
       throw new UserError(
           Exit.USAGE,
           "--send %s: there is no such file or directory".formatted(text),
@@ -36,15 +42,20 @@ record UntrackedFiles(LocalFiles local, List<Path> requested) {
     return local.resolve(path);
   }
 
-  /// @param sources of the writable mounts
+  /// @param sources of the mounts of project files
   void requireWithin(Collection<Path> sources) {
     for (var path : requested) {
       if (sources.stream().noneMatch(source -> overlap(path, source))) {
         throw UserError.usage(
-            "--send %s: no service of this run mounts it writable".formatted(local.display(path)),
-            "read-only mounts are sent without the flag; nothing was changed");
+            "--send %s: no service of this run mounts it".formatted(local.display(path)),
+            "nothing was changed");
       }
     }
+  }
+
+  /// Whether the request names this path, or a directory above it.
+  boolean covers(Path path) {
+    return requested.stream().anyMatch(path::startsWith);
   }
 
   private static boolean overlap(Path one, Path other) {
