@@ -70,7 +70,7 @@ final class KeptChangesTest {
     var override = Files.writeString(directory.resolve("compose.override.yaml"), lines);
     Files.writeString(directory.resolve(".env"), "KEY=hunter2\n");
     var revisions = skep("stack revisions -q all").out();
-    assertThat(up("").out()).contains("all is up to date").doesNotContain("keeps");
+    assertThat(up("--yes").out()).contains("all is up to date").doesNotContain("keeps");
     assertThat(skep("stack revisions -q all").out()).isEqualTo(revisions);
 
     Files.delete(override);
@@ -105,7 +105,7 @@ final class KeptChangesTest {
     assertThat(spec("two_api")).contains("\"Replicas\":1");
 
     var revisions = skep("stack revisions two --format {{.Revision}}").out().lines().toList();
-    skep("stack rollback -d two --to " + revisions.get(revisions.size() - 2)).exits(0);
+    skep("stack rollback -d --yes two --to " + revisions.get(revisions.size() - 2)).exits(0);
     up("");
     assertThat(spec("two_web")).contains("C=3");
   }

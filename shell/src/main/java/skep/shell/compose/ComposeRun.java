@@ -71,7 +71,7 @@ final class ComposeRun {
                 "--rm",
                 "",
                 "Remove the container afterwards (the default, except with -d, or in place with --name)"),
-            many("--send", "Also send the files at this path that git does not track"),
+            many("--send", "Send this path as it is here, with the files that git does not track"),
             flag("--service-ports", "-P", "Publish the service's ports while the command runs"),
             flag("--use-aliases", "", "Let the service's names lead to the container"),
             many("--volume", "-v", "Mount a volume or path: SOURCE:TARGET[:ro]"),

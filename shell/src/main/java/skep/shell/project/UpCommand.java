@@ -129,7 +129,8 @@ public final class UpCommand {
                 "--reset",
                 "",
                 "Drop the services' settings that were set by command and are not in the files"),
-            Option.many("--send", "Also send the files at this path that git does not track"),
+            Option.many(
+                "--send", "Send this path as it is here, with the files that git does not track"),
             flag("--wait", "", "Wait until the services run (the default)").withoutEffect(),
             StackDeploy.REGISTRY_AUTH)
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")

@@ -155,7 +155,7 @@ final class TakenBackChangesTest {
   void a_rollback_of_code_and_a_value_that_the_shell_overrides_are_no_gap() throws IOException {
     skep("env set PASSWORD=stored").exits(0);
     var overriding = Map.of("HOME", "/nowhere", "PWD", shop.toString(), "PASSWORD", "shell");
-    swarm.skep(overriding, "up").exits(0);
+    swarm.skep(overriding, "up --change-value PASSWORD").exits(0);
     version(shop, "2");
     skep("up").exits(0);
 

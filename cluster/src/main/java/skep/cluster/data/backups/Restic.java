@@ -181,6 +181,9 @@ final class Restic {
   ///
   /// @throws IOException if it cannot be opened for another reason
   boolean exists() throws IOException {
+    if (copier.isSimulated()) {
+      return false;
+    }
     var exit = limited(List.of("cat", "config", "--no-lock"), openLimit);
     if (exit.code() != 0 && !isMissing(exit)) {
       throw failure("open", exit);

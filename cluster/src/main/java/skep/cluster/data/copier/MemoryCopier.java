@@ -138,6 +138,11 @@ public final class MemoryCopier implements VolumeCopier {
     throw noFiles();
   }
 
+  @Override
+  public boolean isSimulated() {
+    return true;
+  }
+
   private static IOException noFiles() {
     return new IOException("this node only simulates containers, so its volumes have no files");
   }

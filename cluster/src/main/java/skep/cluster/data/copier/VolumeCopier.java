@@ -158,4 +158,9 @@ public interface VolumeCopier extends AutoCloseable {
       return needed;
     }
   }
+
+  /// Whether the node only simulates volumes, so that it can neither make nor read backups.
+  default boolean isSimulated() {
+    return false;
+  }
 }
