@@ -74,7 +74,7 @@ final class KeptChangesTest {
     assertThat(skep("stack revisions -q all").out()).isEqualTo(revisions);
 
     Files.delete(override);
-    up("--start-empty");
+    up("--start-empty --yes");
     assertThat(spec("all_web")).doesNotContain("all.test", "8181", "KEY", "token", "cache");
   }
 

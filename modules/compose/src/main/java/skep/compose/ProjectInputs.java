@@ -67,7 +67,7 @@ public final class ProjectInputs {
             .with("Dependencies", withDependencies)
             .with("Environment", only(needed, source.environment()))
             .with("Stored", only(needed, project.location().stored()))
-            .with("Kept", project.location().kept().only(needed::contains).toValue())
+            .with("Kept", project.location().kept().only(key -> needed.contains(key)).toValue())
             .with("Files", files(project, needed))
             .with("Unstorable", Value.ofTexts(unstorable(project))));
   }

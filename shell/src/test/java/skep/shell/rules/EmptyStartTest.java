@@ -24,7 +24,7 @@ final class EmptyStartTest {
         web: {<<: *base}
       volumes: {data: {}}
       secrets: {restic: {environment: RESTIC}}
-      x-skep-backup: {repo: %s, password-secret: restic, schedule: '0 0 29 2 *'}
+      x-skep-backup: {repo: REPOSITORY, password-secret: restic, schedule: '0 0 29 2 *'}
       """;
 
   @TempDir Path directory;
@@ -38,7 +38,7 @@ final class EmptyStartTest {
   }
 
   private String compose() {
-    return COMPOSE.formatted(directory.resolve("repository"));
+    return COMPOSE.replace("REPOSITORY", directory.resolve("repository").toString());
   }
 
   @BeforeEach

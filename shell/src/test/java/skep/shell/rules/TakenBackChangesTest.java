@@ -157,7 +157,7 @@ final class TakenBackChangesTest {
     var overriding = Map.of("HOME", "/nowhere", "PWD", shop.toString(), "PASSWORD", "shell");
     swarm.skep(overriding, "up --change-value PASSWORD").exits(0);
     version(shop, "2");
-    skep("up").exits(0);
+    skep("up --change-value PASSWORD").exits(0);
 
     assertThat(skep("rollback").exits(0).err()).doesNotContain("earlier value");
     assertThat(skep("status").out()).doesNotContain("PASSWORD");

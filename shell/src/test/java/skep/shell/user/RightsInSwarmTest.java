@@ -183,7 +183,7 @@ final class RightsInSwarmTest {
     assertThat(second.err()).doesNotContain("cannot record");
     root("service inspect -f '{{json .Spec.TaskTemplate}}' shop_agent").prints(agent);
     assertThat(ci("stack revisions --format {{.Author}} shop").out()).endsWith("\nci\n");
-    ci("stack rollback -d --to 1 shop").exits(0);
+    ci("stack rollback -d --yes --to 1 shop").exits(0);
     root("service wait shop_agent shop_db").exits(0);
     ci("exec shop_db echo").exits(0);
     assertThat(ci("backup --setup -p shop").exits(1).err()).contains("for administrators");

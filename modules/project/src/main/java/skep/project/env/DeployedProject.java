@@ -46,8 +46,12 @@ public record DeployedProject(
     /// The values that these services have from outside the swarm, by their keys.
     SortedMap<String, GivenValue> values() {
       var values = new TreeMap<>(app.variables().local().values());
-      values.keySet().removeIf(key -> !app.variables().isNeeded(key, services::contains));
+      values.keySet().removeIf(key -> !needs(key));
       return values;
+    }
+
+    boolean needs(String key) {
+      return app.variables().isNeeded(key, service -> services.contains(service));
     }
 
     List<VariableUse> uses(String variable) {

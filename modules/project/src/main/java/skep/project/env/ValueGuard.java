@@ -147,8 +147,7 @@ public final class ValueGuard {
         && old == null
         && storedValue == null
         && isForeign(key, own.file())
-        && parts.stream()
-            .anyMatch(it -> it.app().variables().isNeeded(key, it.services()::contains))) {
+        && parts.stream().anyMatch(it -> it.needs(key))) {
       ask(
           key,
           literal(own.file()) + " of this checkout sets %s, which the running release leaves unset",

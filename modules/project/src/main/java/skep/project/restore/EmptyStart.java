@@ -3,6 +3,7 @@ package skep.project.restore;
 import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -112,7 +113,7 @@ public record EmptyStart(PlanContext context, List<String> accepted, boolean isD
               .collect(joining("; "));
       var flags =
           findings.values().stream()
-              .flatMap(SortedSet::stream)
+              .flatMap(Collection::stream)
               .map(it -> "--empty-volume " + it)
               .collect(joining(" "));
       new Danger(

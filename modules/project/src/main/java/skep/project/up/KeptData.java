@@ -150,10 +150,14 @@ final class KeptData {
     if (open.isEmpty() || !danger.report(context, options.isDry())) {
       return List.of();
     }
-    var question = "Use the file for %s? Otherwise the swarm's data stays.";
+
     return open.stream()
-        .filter(
-            row -> context.answer(new Question.Confirm(finding, question.formatted(shown(row)))))
+        .filter(row ->
+            context.answer(
+                new Question.Confirm(
+                    finding,
+                    "Use the file for %s? Otherwise the swarm's data stays."
+                        .formatted(shown(row)))))
         .map(StackChange::name)
         .toList();
   }
