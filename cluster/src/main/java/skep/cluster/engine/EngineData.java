@@ -33,7 +33,8 @@ public interface EngineData {
   /// The directory in the cgroup file system that freezes all processes of a container.
   Path freezer(RunningUser container);
 
-  /// Notes a freeze, so that the health checks that it fails do not count. Replaces the last note.
+  /// Notes a freeze, so that the health checks that it fails do not count, and so that new commands
+  /// wait for its end. Replaces the last note.
   void noteFreeze(RunningUser container, Instant start, Duration length);
 
   /// Durably removes the marker of a volume.

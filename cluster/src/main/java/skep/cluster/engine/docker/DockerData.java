@@ -23,7 +23,8 @@ import skep.model.Fields;
 import skep.text.Failures;
 
 /// The files of a Docker Engine's volumes.
-record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth health)
+record DockerData(
+    DockerClient client, DockerVolumes volumes, FrozenHealth health, FreezeGate freezes)
     implements EngineData {
 
   private <T> T typed(Supplier<T> call) {
@@ -132,6 +133,10 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
   public void noteFreeze(RunningUser container, Instant start, Duration length) {
     try {
       health.note(container.id(), start, length);
+      freezes.freezeUntil(container.id(), start.plus(length));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw EngineException.unreachable("interrupted");
     } catch (IOException e) {
       throw EngineException.refused(
           "cannot record the freeze of container " + container.name() + ": " + Failures.message(e));

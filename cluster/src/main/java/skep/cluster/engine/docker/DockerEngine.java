@@ -143,7 +143,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             () -> firstUserId,
             () -> node,
             store::anyName);
-    this.streams = new DockerStreams(client, config, clusterId, threads);
+    this.streams = new DockerStreams(client, config, clusterId, threads, new FreezeGate());
     this.outputs = new HeldOutputs(config);
   }
 
@@ -498,7 +498,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public Optional<EngineData> data() {
-    return Optional.of(new DockerData(client, volumes, health));
+    return Optional.of(new DockerData(client, volumes, health, streams.freezes()));
   }
 
   @Override

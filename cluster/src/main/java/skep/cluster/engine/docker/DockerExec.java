@@ -55,6 +55,8 @@ final class DockerExec implements ExecProcess {
 
   /// The process at the other end of the connection.
   private interface Subject {
+    default void awaitThaw() throws InterruptedException {}
+
     ExecConnection connect() throws IOException;
 
     ProcessState inspect();
@@ -81,10 +83,15 @@ final class DockerExec implements ExecProcess {
   }
 
   /// @param id Docker's id of the command
-  static DockerExec ofCommand(DockerStreams engine, String id, boolean isTty) {
+  static DockerExec ofCommand(DockerStreams engine, String containerId, String id, boolean isTty) {
     return new DockerExec(
         engine,
         new Subject() {
+          @Override
+          public void awaitThaw() throws InterruptedException {
+            engine.freezes().enter(containerId);
+          }
+
           @Override
           public ExecConnection connect() throws IOException {
             return ExecConnection.open(engine.config(), id, isTty);
@@ -155,7 +162,7 @@ final class DockerExec implements ExecProcess {
   }
 
   private void run() {
-    try (var open = subject.connect()) {
+    try (var open = connect()) {
       if (!connection.complete(open)) {
         return;
       }
@@ -171,6 +178,15 @@ final class DockerExec implements ExecProcess {
     } catch (RuntimeException refusal) { // docker-java's have no other common type
       failed(DockerErrors.of(client, refusal));
     }
+  }
+
+  /// A command whose caller has given up during a freeze must not start afterwards.
+  private ExecConnection connect() throws IOException, InterruptedException {
+    subject.awaitThaw();
+    if (connection.isDone()) {
+      throw new IOException("the command was cancelled");
+    }
+    return subject.connect();
   }
 
   /// The output also ends when the Engine restarts, which is not a success.

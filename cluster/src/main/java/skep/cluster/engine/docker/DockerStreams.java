@@ -36,7 +36,11 @@ import skep.text.Failures;
 ///
 /// @param config the engine's address, for requests that docker-java does not support
 record DockerStreams(
-    DockerClient client, DockerClientConfig config, String clusterId, ExecutorService threads)
+    DockerClient client,
+    DockerClientConfig config,
+    String clusterId,
+    ExecutorService threads,
+    FreezeGate freezes)
     implements TaskStreams {
   @Override
   public CompletableFuture<EngineFeed<LogPiece>> logs(String taskId, LogRequest request) {
@@ -86,7 +90,7 @@ record DockerStreams(
     if (!request.directory().isEmpty()) {
       command.withWorkingDir(request.directory());
     }
-    return DockerExec.ofCommand(this, command.exec().getId(), request.isTty());
+    return DockerExec.ofCommand(this, containerId, command.exec().getId(), request.isTty());
   }
 
   @Override

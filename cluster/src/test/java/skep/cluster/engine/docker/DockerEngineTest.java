@@ -1,17 +1,20 @@
 package skep.cluster.engine.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static skep.base.testing.Await.LIMIT_SECONDS;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -29,11 +32,13 @@ import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.Engine.ForeignContainer;
 import skep.cluster.engine.EngineContract;
+import skep.cluster.engine.EngineData;
 import skep.cluster.engine.HealthCheckContract;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskNetworks;
+import skep.cluster.engine.TaskStreams;
 import skep.cluster.engine.TaskStreams.LogPiece;
 import skep.cluster.engine.TaskStreams.LogRequest;
 import skep.cluster.engine.TaskStreamsContract;
@@ -458,6 +463,46 @@ class DockerEngineTest implements TaskStreamsContract, HealthCheckContract {
     } finally {
       host.docker("rm -f " + String.join(" ", labels.keySet()));
     }
+  }
+
+  @Test
+  void a_command_waits_for_a_freeze_of_skep_but_not_for_a_pause() throws Exception {
+    var id = run(EngineContract.task("frozen", lasting()));
+    var inspect =
+        Subprocess.system(
+            "docker", "-H", host.socket().toString(), "inspect", "-f", "{{.State.Pid}}", id);
+    int pid = Integer.parseInt(inspect.run().stdout().strip());
+    var container = new EngineData.RunningUser(id, "frozen", pid, true);
+    var data = engine.data().orElseThrow();
+    var cgroup = data.freezer(container);
+    boolean isVersion1 = Files.exists(cgroup.resolve("freezer.state"));
+    var control = cgroup.resolve(isVersion1 ? "freezer.state" : "cgroup.freeze");
+    var touch = List.of("/bin/busybox", "touch", "/dev/shm/cancelled");
+
+    data.noteFreeze(container, Instant.now(), Duration.ofHours(1));
+    Files.writeString(control, isVersion1 ? "FROZEN" : "1");
+    try (var cancelled =
+        EngineContract.get(
+            engine
+                .streams()
+                .exec(
+                    "frozen",
+                    new TaskStreams.ExecRequest(touch, false, false, List.of(), "", "", false)))) {
+      cancelled.start();
+    }
+    var output =
+        new FutureTask<>(() ->
+            TaskStreamsContract.output(engine, "frozen", "/bin/busybox", "ls", "-a", "/dev/shm"));
+    Thread.ofPlatform().start(output);
+    Thread.sleep(Duration.ofSeconds(2));
+    Files.writeString(control, isVersion1 ? "THAWED" : "0");
+    data.noteFreeze(container, Instant.now(), Duration.ZERO);
+    assertThat(output.get()).isEqualTo(".\n..\n");
+
+    host.docker("pause " + id);
+    assertThatThrownBy(() -> TaskStreamsContract.output(engine, "frozen", "/bin/busybox", "true"))
+        .hasMessageContaining("is paused");
+    host.docker("rm -f " + id);
   }
 
   @Test

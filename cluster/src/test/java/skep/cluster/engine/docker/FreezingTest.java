@@ -6,8 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.cluster.engine.docker.FrozenHealth.NotedFreeze;
 
 class FreezingTest {
@@ -31,6 +35,24 @@ class FreezingTest {
 
     assertThat(found.map(path -> Path.of("/sys/fs/cgroup").relativize(path).toString()).orElse(""))
         .isEqualTo(expected);
+  }
+
+  @Test
+  void a_command_waits_for_the_freeze_of_its_own_container() throws Exception {
+    var gate = new FreezeGate();
+    gate.freezeUntil("db", Instant.now().plus(Duration.ofHours(1)));
+    gate.enter("web");
+    var entry =
+        new FutureTask<>(() -> {
+          gate.enter("db");
+          return true;
+        });
+    var thread = Thread.ofPlatform().start(entry);
+    Await.await("the command waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
+
+    gate.freezeUntil("db", Instant.EPOCH);
+
+    assertThat(entry.get(Await.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   /// Checks run every second, and three failures make a container unhealthy.
