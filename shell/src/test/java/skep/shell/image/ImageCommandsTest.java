@@ -172,7 +172,7 @@ final class ImageCommandsTest {
     assertThat(skep(up).exits(0).out()).doesNotContain("step 1");
     assertThat(Files.readString(directory.resolve("call")).replace(directory.toString(), "DIR"))
         .isEqualTo(
-            "build --platform=linux/%s --tag=shop/web --file=DIR/web.docker --target=prod --build-arg=TOKEN -- DIR TOKEN=s3cret\n"
+            "build --platform=linux/%s --tag=shop/web --file=DIR/web.docker --target=prod --build-arg=TOKEN --label=skep.built-for=shop -- DIR TOKEN=s3cret\n"
                 .formatted(SampleImages.ARCHITECTURE));
     assertThat(PushedImage.idIn(imageOf("shop_web"))).isPresent();
     assertThat(imageOf("shop_worker")).isEqualTo(imageOf("shop_web"));
@@ -214,7 +214,7 @@ final class ImageCommandsTest {
     skep("up --no-wait -f DIR/order.yaml").exits(0);
     return Files.readAllLines(directory.resolve("log")).stream()
         .map(line ->
-            line.replaceAll(" --(platform|file)=\\S+| -- /.*", "")
+            line.replaceAll(" --(platform|file|label)=\\S+| -- /.*", "")
                 .replaceAll("skep.invalid/build:[\\w-]+", "ALIAS"))
         .toList();
   }

@@ -25,7 +25,7 @@ final class SharedBuildsTest {
       here=${0%/*}
       case "$1 $2" in
         "build --help") ;;
-        "build "*) echo "$*" | sed 's/ --platform=[^ ]*//; s/ -- .*//' >>"$here/log" ;;
+        "build "*) echo "$*" | sed 's/ --platform=[^ ]*//; s/ --label=.*//' >>"$here/log" ;;
         "image inspect") [ -e "$here/is-local" ] || [ -s "$here/log" ] && echo '[{"Id": "one"}]' ;;
         save*) echo save >>"$here/log"; cat "$here/built.tar" ;;
       esac

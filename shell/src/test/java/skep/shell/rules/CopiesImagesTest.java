@@ -27,8 +27,11 @@ final class CopiesImagesTest {
       #!/bin/sh
       case "$1 $2" in
         "build --help") echo --load ;;
-        build*) cp "${0%/*}/source.tar" "${0%/*}/build.tar" ;;
-        "image inspect") echo sha256:unknown ;;
+        build*)
+        cp "${0%/*}/source.tar" "${0%/*}/build.tar"
+        echo "$@" | sed -n 's/.*--label=skep.built-for=\\([^ ]*\\).*/\\1/p' >"${0%/*}/label" ;;
+        "image inspect")
+        printf '[{"Config":{"Labels":{"skep.built-for":"%s"}}}]' "$(cat "${0%/*}/label")" ;;
         save*) cat "${0%/*}/build.tar" ;;
       esac
       """;
@@ -154,6 +157,49 @@ final class CopiesImagesTest {
     root("compose up -d").exits(0);
 
     assertThat(image("shop_web")).isEqualTo(production);
+  }
+
+  /// Leaves the staging copy's build on this machine, and none in the swarm.
+  private String buildOfStagingThatIsDown() throws IOException {
+    variables.put("IMAGE", "shop-web");
+    source("pull request");
+    root("up -p shop-staging").exits(0);
+    var staging = image("shop-staging_web");
+    root("down -p shop-staging --yes").exits(0);
+    swarm.pass(Duration.ofMinutes(3));
+    root("image rm shop-web").exits(0);
+    source("main");
+    return staging;
+  }
+
+  @Test
+  void no_build_refuses_another_copy_s_build_on_this_machine_until_it_is_pushed()
+      throws IOException {
+    var staging = buildOfStagingThatIsDown();
+    assertThat(root("up --no-build").exits(4).err())
+        .contains("built for shop-staging", "`skep image push shop-web:latest`");
+
+    root("image push shop-web:latest").exits(0);
+    root("up --no-build").exits(0);
+    assertThat(image("shop_web")).isEqualTo(staging);
+  }
+
+  @Test
+  void no_build_sends_the_project_s_own_build_and_one_without_a_label() throws IOException {
+    var staging = buildOfStagingThatIsDown();
+    assertThat(root("up -p shop-staging --no-build --dry-run").exits(0).out())
+        .contains("would send");
+
+    Files.writeString(directory.resolve("label"), "");
+    root("up --no-build").exits(0);
+    assertThat(image("shop_web")).isEqualTo(staging);
+  }
+
+  @Test
+  void compose_builds_again_instead_of_running_another_copy_s_build() throws IOException {
+    var staging = buildOfStagingThatIsDown();
+
+    assertThat(imageOfJob("compose run --rm web exit 0")).isNotEqualTo(staging);
   }
 
   @Test

@@ -181,17 +181,20 @@ public final class DockerCli implements AutoCloseable {
   }
 
   boolean hasImage(String name) {
-    return hasImage(context, name);
+    return inspect(context, name).isPresent();
   }
 
-  /// Whether this machine has the image. That needs no private directory.
-  static boolean hasImage(PlanContext context, String name) {
+  /// Returns the image if this machine has it. That needs no private directory.
+  static Optional<InspectedImage> inspect(PlanContext context, String name) {
     var inspect = find(context).map(it -> ReadingProgram.of(List.of(it, "image", "inspect", name)));
+    if (inspect.isEmpty()) {
+      return Optional.empty();
+    }
     try {
-      return inspect.isPresent()
-          && await(inspect.get().environment(context.environment()).noTimeout()).isOk();
+      var result = await(inspect.get().environment(context.environment()).noTimeout());
+      return result.isOk() ? Optional.of(InspectedImage.of(result.stdout())) : Optional.empty();
     } catch (IOException _) {
-      return false;
+      return Optional.empty();
     }
   }
 

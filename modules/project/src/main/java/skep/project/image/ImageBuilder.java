@@ -217,6 +217,10 @@ final class ImageBuilder {
     if (isForHost) {
       // In the containerd store, an attestation gives each build of the same image another id.
       variables.put("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
+    } else {
+      // All copies of a project build under the same names on this machine.
+      var label = InspectedImage.BUILT_FOR + "=" + graph.app().name();
+      arguments.add(arguments.lastIndexOf("--"), "--label=" + label);
     }
     require(build, arguments, variables, work);
   }

@@ -18,13 +18,18 @@ import skep.text.Value;
 /// @param root the image's index or manifest, which the containerd store tells since Docker 28
 /// @param driver the name of the storage driver, if the Engine tells it
 /// @param fingerprint identifies all of the config that containers can tell
+/// @param builtFor the value of [#BUILT_FOR]; empty if another tool or an older skep has built it
 record InspectedImage(
     String id,
     List<String> layers,
     long bytes,
     Optional<StoredBlob> root,
     String driver,
-    Optional<String> fingerprint) {
+    Optional<String> fingerprint,
+    String builtFor) {
+
+  /// The label with the project for which skep has built an image.
+  static final String BUILT_FOR = "skep.built-for";
 
   /// A file in the containerd store.
   record StoredBlob(String digest, long size) {
@@ -44,8 +49,18 @@ record InspectedImage(
           "docker cannot read %s on this machine: %s".formatted(name, result.why()),
           "build or pull it first");
     }
+    return of(result.stdout());
+  }
+
+  /// Whether `stack` may run the image, because it is no other project's build.
+  boolean suits(String stack) {
+    return builtFor.isEmpty() || builtFor.equals(stack);
+  }
+
+  /// @param json the output of `docker image inspect`
+  static InspectedImage of(String json) {
     try {
-      var images = JsonText.read(result.stdout()).items();
+      var images = JsonText.read(json).items();
       return parsed(images.isEmpty() ? Value.nothing() : images.getFirst());
     } catch (IllegalArgumentException _) {
       return parsed(Value.nothing());
@@ -64,6 +79,7 @@ record InspectedImage(
         image.at("GraphDriver.Name").text(),
         layers.isEmpty()
             ? Optional.empty()
-            : Optional.of(Sha256.hex(JsonText.write(content).getBytes(UTF_8))));
+            : Optional.of(Sha256.hex(JsonText.write(content).getBytes(UTF_8))),
+        image.at("Config.Labels").get(BUILT_FOR).text());
   }
 }

@@ -137,12 +137,16 @@ record LocalBuild(ProjectContext context, BuildGraph graph, Naming naming) {
     return new BuildNodes(SwarmImages.read(context), graph.inOrder()).flag(context);
   }
 
-  /// The images of this machine that make a build unnecessary, by their names.
+  /// The images of this machine that make a build unnecessary, by their names. Another project's
+  /// build does not.
   private Map<List<String>, List<LocalVariant>> earlierBuilds(
       DockerCli docker, ImagePusher pusher, Map<String, String> local) throws IOException {
     var found = new LinkedHashMap<List<String>, List<LocalVariant>>();
-    var present =
-        graph.wanted().stream().filter(local::containsKey).filter(docker::hasImage).toList();
+    var present = new ArrayList<>(graph.wanted());
+    present.retainAll(local.keySet());
+    var stack = graph.app().name();
+    present.removeIf(
+        name -> DockerCli.inspect(context, name).filter(it -> it.suits(stack)).isEmpty());
     for (var same : byImage(docker, present)) {
       var variants = pusher.usable(same.getFirst(), pusher.fromEngine(same.getFirst()));
       var image = PushedImage.of("", variants.stream().map(LocalVariant::variant).toList());

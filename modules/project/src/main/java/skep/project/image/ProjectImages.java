@@ -162,7 +162,7 @@ public final class ProjectImages {
     if (!lost.isEmpty()) {
       var _ = SwarmImages.read(context); // It refuses managers that know no pushed images.
     }
-    lost.removeIf(name -> images.has(name) || !DockerCli.hasImage(context, name));
+    lost.removeIf(name -> images.has(name) || !isOnThisMachine(app.name(), name));
     var services = new TreeMap<>(app.specs().services());
     for (var name : namesOf(app, _ -> true)) {
       var last = images.lastBuild(name, deployed);
@@ -183,6 +183,19 @@ public final class ProjectImages {
     var send = new ImageBuild(app, lost, new TreeMap<>(), false, Optional.empty(), isQuiet);
     return new ImagePlan(
         app.specs().withServices(pinned), Optional.of(send).filter(_ -> !lost.isEmpty()));
+  }
+
+  /// @throws UserError if this machine's image of that name is another project's build
+  private boolean isOnThisMachine(String stack, String name) {
+    var image = DockerCli.inspect(context, name);
+    if (image.isPresent() && !image.get().suits(stack)) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s has no build of %s, and the one on this machine was built for %s; nothing was changed"
+              .formatted(stack, name, image.get().builtFor()),
+          "leave out --no-build, or first run `skep image push %s`".formatted(name));
+    }
+    return image.isPresent();
   }
 
   private static SortedMap<String, Value> pinnedExcept(

@@ -37,7 +37,8 @@ final class LoopbackRegistryTest {
             1000,
             Optional.empty(),
             "",
-            Optional.empty());
+            Optional.empty(),
+            "");
     uploads = new UploadedBlobs(image, () -> Files.createTempFile(directory, "", ""));
     registry = LoopbackRegistry.open(uploads);
   }
