@@ -99,7 +99,10 @@ final class ExampleScriptsTest {
 
     assertThat(sh("check.sh 0").exit()).isEqualTo(6);
     // On a host, the daemon itself runs a list for the launcher.
-    assertThat(hosts.sh(1, "skep node ls --format '{{.Status}} {{.Stale}}'").lines())
+    assertThat(
+            hosts
+                .sh(1, "SKEP_REQUIRE_QUORUM=0 skep node ls --format '{{.Status}} {{.Stale}}'")
+                .lines())
         .containsExactly("Ready true", "Unknown true", "Down true");
     Await.within(
         Newcomer.SOON,
@@ -108,6 +111,7 @@ final class ExampleScriptsTest {
     assertThat(sh("skep node wait --timeout 2s docker-node02").exit()).isEqualTo(5);
     for (var line :
         List.of(
+            "skep node ls",
             "SKEP_REQUIRE_QUORUM=1 skep node ls",
             "skep --require-quorum --context default node ls",
             "skep --require-quorum -c 'node ls'",

@@ -115,7 +115,7 @@ final class QuorumTest {
   private static void everyNodeTells() {
     for (int node : new int[] {LEFT, WORKER}) {
       awaitState(node, 6, "NO QUORUM  1/3 managers, 2 needed");
-      var rows = skep.typed(node, "node ls");
+      var rows = skep.typed(node, "node ls --require-quorum=false");
       assertThat(rows.ok()).contains("docker-node01", "docker-node04");
       assertThat(rows.stderr())
           .matches("warning: no quorum: as of [0-9.]+[sm] ago, from docker-node01\n");

@@ -162,11 +162,14 @@ class DaemonCommandsTest {
 
     assertThat(shortName.err).isEmpty();
     assertThat(shortName.isElsewhere).isTrue();
-    for (var list : List.of(ran("service ls"), printed("service ls", screen))) {
+    for (var list :
+        List.of(ran("service ls --require-quorum=false"), printed("service ls", screen))) {
       assertThat(list.err).startsWith("warning: no leader: as of ").hasLineCount(1);
       assertThat(list.out).startsWith("ID");
     }
-    assertThat(ran("service ls -q --filter name=nosuch").err).startsWith("warning: no leader");
+    assertThat(ran("service ls -q --filter name=nosuch").err)
+        .startsWith("warning: no leader")
+        .contains("error: the state may be out of date");
   }
 
   @Test

@@ -3,6 +3,7 @@ package skep.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,9 +72,9 @@ final class StaleStateTest {
 
   @Test
   void a_worker_is_not_called_ready() {
-    assertThat(skep("node ls --format {{.Hostname}},{{.Status}},{{.Ready}}").exits(0).out().lines())
+    assertThat(skep("node ls --format {{.Hostname}},{{.Status}},{{.Ready}}").exits(6).out().lines())
         .contains("node1,Ready,true", "node4,Unknown,false");
-    skep("node inspect --format {{.Status.State}} node1 node4").prints("ready\nunknown\n");
+    skep("node inspect --format {{.Status.State}} node1 node4").exits(6).prints("ready\nunknown\n");
     assertThat(skep("doctor --format wide").out())
         .contains("only a leader knows")
         .doesNotContain("all 4 are ready");
@@ -98,11 +99,21 @@ final class StaleStateTest {
         "compose -p shop ps"
       })
   void rows_have_their_age_and_the_flag_changes_the_exit_code(String line) {
-    assertThat(skep(line + " --format json").exits(0).out().lines().map(JsonText::read))
+    assertThat(skep(line + " --format json").exits(6).out().lines().map(JsonText::read))
         .isNotEmpty()
         .allMatch(row -> row.get("Stale").isTrue() && row.get("StaleSeconds").isPresent());
     assertThat(skep(line + " --require-quorum").exits(6).err()).contains("may be out of date");
     skep(STRICT, line + " --require-quorum=false").exits(0);
+    skep(Map.of("HOME", "/nowhere", "SKEP_REQUIRE_QUORUM", "0"), line).exits(0);
+  }
+
+  @Test
+  void a_person_gets_only_the_warning() {
+    var api = new DaemonApi(swarm.client(1), _ -> {});
+    var pacer = new FakePacer(Run.START);
+    Run.paced(pacer, api, Map.of("HOME", "/nowhere"), "node ls", OutputStream.nullOutputStream())
+        .exits(0);
+    Run.paced(pacer, api, STRICT, "node ls", OutputStream.nullOutputStream()).exits(6);
   }
 
   @Test
@@ -124,11 +135,11 @@ final class StaleStateTest {
   }
 
   @Test
-  void with_the_variable_no_read_of_the_swarm_succeeds() {
+  void no_read_of_the_swarm_succeeds_in_a_pipe() {
     assertThat(Commands.table().commands())
         .filteredOn(command -> command.isReading() && command.positionals().min() == 0)
         .map(command -> String.join(" ", command.path()))
-        .filteredOn(line -> skep(STRICT, line).exit() != 6)
+        .filteredOn(line -> skep(STRICT, line).exit() != 6 || skep(line).exit() == 0)
         .as("the commands that show how the manager itself is")
         .containsExactlyInAnyOrder("swarm status", "info");
   }

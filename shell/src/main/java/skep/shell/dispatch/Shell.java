@@ -197,17 +197,15 @@ public final class Shell {
 
   private int execute(Arguments arguments) {
     CommandResult.refuseOtherFormats(arguments);
-    arguments
-        .futileNegations()
-        .forEach(flag -> context.warn("warning: %s=false has no effect".formatted(flag)));
+
     int exit;
     try {
       exit = paged(arguments);
     } catch (UserError e) {
-      QuorumFlag.check(context, arguments);
+      QuorumFlag.check(context, arguments, false);
       throw e;
     }
-    QuorumFlag.check(context, arguments);
+    QuorumFlag.check(context, arguments, exit == Exit.OK.code());
     if (exit == Exit.OK.code()
         && Boolean.getBoolean(REQUIRES_READS)
         && !arguments.unread().isEmpty()) {
