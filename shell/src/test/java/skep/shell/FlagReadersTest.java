@@ -66,11 +66,11 @@ final class FlagReadersTest {
   }
 
   @Test
-  void turning_off_a_flag_that_only_names_the_default_gets_a_warning() {
+  void turning_off_a_flag_that_only_names_the_default_is_refused() {
     run("try --default", _ -> {}).exits(0).complains("");
     run("try --default=false", _ -> {})
-        .exits(0)
-        .complains("warning: --default=false has no effect\n");
+        .exits(2)
+        .complains("error: --default cannot be turned off\nhint:  leave the flag out\n");
   }
 
   @Test

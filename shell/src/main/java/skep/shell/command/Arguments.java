@@ -41,16 +41,6 @@ public record Arguments(
         .toList();
   }
 
-  /// Returns the switches that are declared without effect and were turned off, as in
-  /// `--wait=false`.
-  public List<String> futileNegations() {
-    return command.options().stream()
-        .filter(option -> option.use() == Option.FlagUse.NEVER && option.isSwitch())
-        .map(Option::name)
-        .filter(name -> text(name).equals("false"))
-        .toList();
-  }
-
   /// Whether the flag was given at all.
   public boolean has(String name) {
     read.add(name);

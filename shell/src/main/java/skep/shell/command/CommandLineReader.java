@@ -102,7 +102,9 @@ public final class CommandLineReader {
       refuseLacking(command, option.longestName());
       var texts = new ArrayList<String>();
       for (var text : option.stringValues()) {
-        texts.add(option.type() == Boolean.class && text.isEmpty() ? "true" : text);
+        // picocli accepts `true` and `false` in any case, and handlers compare the text.
+        boolean isSwitch = option.type() == Boolean.class;
+        texts.add(isSwitch ? String.valueOf(!text.equalsIgnoreCase("false")) : text);
       }
       var name = mainName(command, option.longestName());
       var earlier = values.put(name, List.copyOf(texts));
@@ -151,6 +153,12 @@ public final class CommandLineReader {
       if (option.type().equals("duration")) {
         // a wait is often read only when the change it is for has been made
         var _ = arguments.untracked().duration(option.name());
+      }
+      // The flags that Compose's commands ignore are off by default, so `=false` holds there.
+      if (option.use() == Option.FlagUse.NEVER
+          && !command.followsCompose()
+          && arguments.untracked().text(option.name()).equals("false")) {
+        throw UserError.usage(option.name() + " cannot be turned off", "leave the flag out");
       }
     }
     return arguments;

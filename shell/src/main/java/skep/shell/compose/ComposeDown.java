@@ -98,7 +98,8 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     var arguments = stack.arguments();
     var known = stack.files().complete().get("services");
     if (!stack.context().isDockerPlugin() || arguments.isOn(ProjectRemains.PURGE.name())) {
-      return stack.deployed();
+      var kept = DownCommand.keptOrphans(stack.context(), arguments, stack.project());
+      return stack.deployed().stream().filter(service -> !kept.contains(service.name())).toList();
     }
     return stack.selected().stream()
         .filter(service ->

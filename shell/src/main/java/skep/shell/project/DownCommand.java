@@ -9,7 +9,9 @@ import skep.common.Exit;
 import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.common.VolumesApi;
+import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.StackSpecs;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.Service;
 import skep.project.data.MountRecorder;
@@ -51,8 +53,8 @@ public final class DownCommand {
             ComposeFlags.PROFILE,
             ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
-            flag("--remove-orphans", "", "Remove services that are in no file too (the default)")
-                .withoutEffect(),
+            flag("--remove-orphans", "", "Remove services that are in no file too (default true)")
+                .situational(),
             STOP_TIMEOUT,
             ConvergenceWait.TIMEOUT,
             flag("--volumes", "-v", "Refused: delete data with `skep volume rm`"))
@@ -71,11 +73,32 @@ public final class DownCommand {
     var timed = StopTimeout.of(arguments, STOP_TIMEOUT.name()).map(it -> it.appliedTo(context));
     try {
       var project = CommandProject.open(context, arguments, List.of());
-      requireRights(context, project.stack(), List.of(), List.of());
-      return remove(timed.orElse(context), arguments, project, List.of(), List.of());
+      var staying = keptOrphans(context, arguments, project);
+      requireRights(context, project.stack(), staying, List.of());
+      return remove(timed.orElse(context), arguments, project, staying, List.of());
     } catch (ComposeException e) {
       throw FileFaults.refused(context, e);
     }
+  }
+
+  /// Returns the names of the deployed services that `--remove-orphans=false` keeps.
+  ///
+  /// @throws UserError if there are no files that tell which services are orphans
+  public static List<String> keptOrphans(
+      CommandContext context, Arguments arguments, CommandProject project) {
+    if (!arguments.text("--remove-orphans").equals("false")) {
+      return List.of();
+    }
+    var files = ComposeConfig.readLeniently(project.name().options()).complete();
+    var keys = files.get("services").fields().keySet();
+    if (keys.isEmpty() || arguments.isOn("--purge")) {
+      throw UserError.usage(
+          "--remove-orphans=false needs the project's files, and excludes --purge",
+          "name the files with -f, or leave the flag out; nothing was changed");
+    }
+    var known = keys.stream().map(key -> StackSpecs.serviceName(project.stack(), key)).toList();
+    var deployed = context.get(ServicesApi.ofStack(project.stack())).stream().map(Service::name);
+    return deployed.filter(name -> !known.contains(name)).toList();
   }
 
   /// Checks with dry runs that a deployer may perform the whole removal, before any part is
