@@ -50,6 +50,8 @@ import skep.model.TaskSpec.Placement;
 import skep.model.Webhook;
 import skep.protocol.DataWarning;
 import skep.protocol.NetworkProblem;
+import skep.protocol.Probe;
+import skep.protocol.ProbeReport;
 import skep.protocol.model.BackupInfo;
 import skep.protocol.model.VolumeInfo;
 import skep.spec.ClientAddress;
@@ -187,7 +189,9 @@ final class FaultySwarm {
   private SwarmStatus status() {
     var problems = "{\"Health\":{\"Problems\":" + ModelJson.write(reported) + "},";
     return ModelJson.read(
-        SwarmStatus.class, problems + ModelJson.write(Views.status(3)).substring(1));
+        SwarmStatus.class,
+        problems
+            + ModelJson.write(Views.expiring(Views.status(3), Duration.ofDays(30))).substring(1));
   }
 
   FaultySwarm updated(String state, Instant time) {
@@ -350,7 +354,16 @@ final class FaultySwarm {
 
   FakeApi api() {
     var reports = reports();
+    var clock = new Probe(Probe.CLOCK, "", "", "", 0, 0).result(Probe.Result.OK, "0");
+    var probes =
+        nodes.stream()
+            .map(node ->
+                ModelJson.write(new ProbeReport(node.id(), "", Optional.empty(), List.of(clock))));
     return new FakeApi()
+        .on("GET /skep/probes", String.join("\n", probes.toList()))
+        .on("GET /skep/blocked-ports", "[]")
+        .on("GET /skep/engine-sockets", "[]")
+        .on("GET /skep/outgoing", "[]")
         .on("GET /version", "{\"Version\":\"1.2.3\"}")
         .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
         .on("GET /skep/status", ModelJson.write(status()))

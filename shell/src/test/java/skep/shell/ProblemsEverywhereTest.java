@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.health.Problem;
 import skep.health.ProblemKind;
@@ -429,6 +430,7 @@ final class ProblemsEverywhereTest {
             .on(
                 "GET /skep/outgoing",
                 "[%s,%s]".formatted(outgoing.formatted("m1"), outgoing.formatted("m2")));
+    api.get(ApiPath.of("skep", "outgoing")); // the healthy response comes first
 
     var dashboard = dashboard(swarm.view());
     assertThat(screen(dashboard))

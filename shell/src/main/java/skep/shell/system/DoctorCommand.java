@@ -74,6 +74,9 @@ final class DoctorCommand {
   /// The timeout is twice as long as the leader's timeout for one node.
   private static final int PROBE_TIMEOUT_SECONDS = 60;
 
+  /// A part of Docker's message, which is the only mark of a worker's refusal.
+  private static final String WORKER_REFUSAL = "Worker nodes can't be used";
+
   private final CommandContext context;
   private final List<Finding> findings = new ArrayList<>();
   private Exit exit = Exit.OK;
@@ -106,15 +109,15 @@ final class DoctorCommand {
       machine(isMember);
     } else if (answers) {
       findings.add(
-          Finding.unknown(DoctorCheck.HOST, "engine, disk and boot: run skep doctor on the host"));
+          Finding.skipped(DoctorCheck.HOST, "engine, disk and boot: run skep doctor on the host"));
     }
     if (isMember) {
       swarm();
       clocks();
     }
     show(arguments);
-    boolean isSick = findings.stream().anyMatch(finding -> finding.grade() == Grade.FAIL);
-    return exit == Exit.OK && isSick ? Exit.FAILED : exit;
+    var unlessFailed = count(Grade.UNKNOWN) > 0 ? Exit.PARTLY_FAILED : Exit.OK;
+    return exit != Exit.OK ? exit : count(Grade.FAIL) > 0 ? Exit.FAILED : unlessFailed;
   }
 
   private boolean daemon() {
@@ -230,9 +233,8 @@ final class DoctorCommand {
     check(DoctorCheck.NETWORKS, this::networkWarnings);
     if (isLimited) {
       check(DoctorCheck.INGRESS, this::ingress);
-      notChecked(
-          DoctorCheck.OTHERS,
-          "sockets, outgoing connections, logins and probes need the role admin");
+      var why = "sockets, outgoing connections, logins and probes need the role admin";
+      findings.add(Finding.skipped(DoctorCheck.OTHERS, why));
       return;
     }
 
@@ -276,8 +278,10 @@ final class DoctorCommand {
 
   /// Adds the rows of the clocks. This must follow the probes, which read the workers' clocks.
   private void clocks() {
+    boolean mayProbe = findings.stream().noneMatch(it -> it.check() == DoctorCheck.OTHERS);
+    var gap = mayProbe ? Grade.UNKNOWN : Grade.SKIPPED;
     checkedStatus
-        .map(status -> SwarmFindings.clocks(status, statusTime, listedNodes, clockSkews))
+        .map(status -> SwarmFindings.clocks(status, statusTime, listedNodes, clockSkews, gap))
         .ifPresent(rows -> findings.addAll(clocksRow, rows));
   }
 
@@ -334,8 +338,10 @@ final class DoctorCommand {
     return finding.check() == DoctorCheck.WEBHOOK && finding.grade() == Grade.FAIL;
   }
 
+  /// All checks that a worker may not run share one row.
   private void notChecked(DoctorCheck check, String why) {
-    addOnce(Finding.unknown(check, why));
+    boolean isWorker = why.contains(WORKER_REFUSAL);
+    addOnce(isWorker ? Finding.skipped(DoctorCheck.OTHERS, why) : Finding.unknown(check, why));
   }
 
   private void addOnce(Finding finding) {
@@ -371,7 +377,7 @@ final class DoctorCommand {
         .map(one ->
             one.isCertain()
                 ? Finding.note(DoctorCheck.DNS, one.text(), RouteNames.FIX)
-                : Finding.unknown(DoctorCheck.DNS, one.text()))
+                : Finding.skipped(DoctorCheck.DNS, one.text()))
         .toList();
   }
 
@@ -480,7 +486,7 @@ final class DoctorCommand {
   private String summary() {
     long problems = count(Grade.FAIL);
     long notes = count(Grade.NOTE);
-    long unknown = count(Grade.UNKNOWN);
+    long unknown = count(Grade.UNKNOWN) + count(Grade.SKIPPED);
     return "%d problem%s, %d note%s"
             .formatted(problems, problems == 1 ? "" : "s", notes, notes == 1 ? "" : "s")
         + (unknown == 0 ? "" : ", " + unknown + " not checked");

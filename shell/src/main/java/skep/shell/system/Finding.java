@@ -30,8 +30,10 @@ public record Finding(DoctorCheck check, Grade grade, String found, Advice advic
     /// Works, and should be known.
     NOTE("note"),
     FAIL("FAIL"),
-    /// Could not be checked.
-    UNKNOWN("unknown");
+    /// The check applies, but could not find out the present state.
+    UNKNOWN("unknown"),
+    /// The check does not apply to this caller or this setup.
+    SKIPPED("skipped");
 
     private final String word;
 
@@ -58,5 +60,9 @@ public record Finding(DoctorCheck check, Grade grade, String found, Advice advic
 
   public static Finding unknown(DoctorCheck check, String why) {
     return new Finding(check, Grade.UNKNOWN, why, "");
+  }
+
+  public static Finding skipped(DoctorCheck check, String why) {
+    return new Finding(check, Grade.SKIPPED, why, "");
   }
 }

@@ -90,7 +90,7 @@ public final class HostFindings {
     return switch (state) {
       case "yes" -> Finding.ok(DoctorCheck.BOOT, "Docker starts at boot");
       case "no" -> Finding.fail(DoctorCheck.BOOT, "nothing starts Docker after a reboot", fix);
-      default -> Finding.unknown(DoctorCheck.BOOT, "cannot tell whether Docker starts at boot");
+      default -> Finding.skipped(DoctorCheck.BOOT, "cannot tell whether Docker starts at boot");
     };
   }
 

@@ -22,7 +22,7 @@ final class OutsideProbe {
       List<String> hosts, List<Integer> ports, Function<String, Optional<String>> knownFix) {
     return hosts.isEmpty()
         ? List.of(
-            Finding.unknown(
+            Finding.skipped(
                 CHECK, "not tested: that needs a machine that reaches the swarm directly by SSH"))
         : hosts.stream()
             .gather(

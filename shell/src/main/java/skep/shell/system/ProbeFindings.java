@@ -22,6 +22,7 @@ import skep.protocol.Probe;
 import skep.protocol.Probe.Result;
 import skep.protocol.ProbeReport;
 import skep.protocol.ProbeReport.ActiveFirewall;
+import skep.shell.system.Finding.Grade;
 
 /// What the probes of all nodes have found. Pure.
 final class ProbeFindings {
@@ -72,14 +73,14 @@ final class ProbeFindings {
             this::path));
     if (runs(Probe.PATH).isEmpty() && testers.size() > 1) {
       findings.add(
-          Finding.unknown(
+          Finding.skipped(
               DoctorCheck.PATHS, "not tested: no overlay network is on two ready nodes"));
     }
     findings.addAll(
         check(DoctorCheck.NAMES, Probe.NAME, "a service's name resolves", ProbeFindings::name));
     if (runs(Probe.NAME).isEmpty()) {
       findings.add(
-          Finding.unknown(DoctorCheck.NAMES, "not tested: no task runs in an overlay network"));
+          Finding.skipped(DoctorCheck.NAMES, "not tested: no task runs in an overlay network"));
     }
     findings.addAll(
         check(
@@ -91,7 +92,7 @@ final class ProbeFindings {
     runs(Probe.PORT).forEach(run -> untested.remove(run.probe().subject()));
     if (!untested.isEmpty()) {
       findings.add(
-          Finding.unknown(DoctorCheck.PUBLISHED, "not tested: " + String.join(", ", untested)));
+          Finding.skipped(DoctorCheck.PUBLISHED, "not tested: " + String.join(", ", untested)));
     }
     findings.addAll(
         check(
@@ -140,7 +141,8 @@ final class ProbeFindings {
   }
 
   private static Finding notTested(DoctorCheck check, String why) {
-    return Finding.unknown(check, "not tested (%s) on".formatted(why));
+    var grade = why.startsWith("simulated nodes") ? Grade.SKIPPED : Grade.UNKNOWN;
+    return new Finding(check, grade, "not tested (%s) on".formatted(why), "");
   }
 
   private List<Finding> firewalls() {

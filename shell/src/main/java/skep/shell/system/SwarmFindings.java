@@ -25,6 +25,7 @@ import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
 import skep.protocol.EngineSocketTask;
 import skep.protocol.UserRequests.LoginCheck;
+import skep.shell.system.Finding.Grade;
 
 /// Makes `doctor`'s rows from what a daemon reports about its swarm. The class is pure.
 public final class SwarmFindings {
@@ -79,8 +80,9 @@ public final class SwarmFindings {
   /// @param here this machine's clock during the request for `status`
   /// @param nodes empty if they could not be listed
   /// @param probed how far the clocks of nodes are ahead of the leader's, by their ids
+  /// @param gap the grade for clocks that were not measured
   public static List<Finding> clocks(
-      SwarmStatus status, Instant here, List<Node> nodes, Map<String, Duration> probed) {
+      SwarmStatus status, Instant here, List<Node> nodes, Map<String, Duration> probed, Grade gap) {
     var findings = new ArrayList<Finding>();
     var unmeasured = new ArrayList<String>();
     for (var manager : status.managers()) {
@@ -108,9 +110,8 @@ public final class SwarmFindings {
     var agree = "within a second of each other";
     if (!unmeasured.isEmpty()) {
       var others = isInSync ? "; the others are " + agree : "";
-      findings.add(
-          Finding.unknown(
-              DoctorCheck.CLOCKS, "not measured on " + String.join(", ", unmeasured) + others));
+      var text = "not measured on " + String.join(", ", unmeasured) + others;
+      findings.add(new Finding(DoctorCheck.CLOCKS, gap, text, ""));
     }
     return isInSync && unmeasured.isEmpty()
         ? List.of(Finding.ok(DoctorCheck.CLOCKS, agree))

@@ -21,6 +21,7 @@ import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.IngressPort;
 import skep.client.ReportedProblem;
+import skep.client.SwarmStatus;
 import skep.model.ModelJson;
 import skep.protocol.Probe;
 import skep.protocol.ProbeReport;
@@ -43,12 +44,16 @@ class DoctorCommandTest {
     return swarm(new FakeApi(), reachable, routes);
   }
 
+  private static SwarmStatus status(int reachable) {
+    return Views.expiring(Views.status(reachable), Duration.ofDays(30));
+  }
+
   /// @param first its responses are given first
   private static FakeApi swarm(FakeApi first, int reachable, String routes) {
     return first
         .on("GET /version", "{\"Version\":\"1.2.3\",\"ApiVersion\":\"1.43\"}")
         .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
-        .on("GET /skep/status", ModelJson.write(Views.status(reachable)))
+        .on("GET /skep/status", ModelJson.write(status(reachable)))
         .on("GET /skep/ingress", "[]")
         .on("GET /skep/routes", routes)
         .on("GET /skep/blocked-ports", "[]")
@@ -70,10 +75,17 @@ class DoctorCommandTest {
   }
 
   @Test
+  void a_check_that_could_not_run_is_no_success() {
+    var api = swarm(new FakeApi().refuse("GET /skep/probes", 503, "busy"), 3, "[]");
+
+    assertThat(Run.of(api, "doctor").exits(8).out()).containsPattern("probes +unknown +busy");
+  }
+
+  @Test
   void a_notice_that_waits_for_a_retry_is_a_note() {
     var status =
         "{\"Health\":{\"Problems\":[],\"WaitingNotices\":1},"
-            + ModelJson.write(Views.status(3)).substring(1);
+            + ModelJson.write(status(3)).substring(1);
     var api = swarm(new FakeApi().on("GET /skep/status", status), 3, "[]");
 
     assertThat(Run.of(api, "doctor").exits(0).out()).contains("notices on their way: 1");
@@ -99,16 +111,16 @@ class DoctorCommandTest {
             daemon         ok        skep 1.2.3 at its socket
             program        ok        of the same version
             swarm          ok        m1 is a part of it
-            host           unknown   engine, disk and boot: run skep doctor on the host
+            host           skipped   engine, disk and boot: run skep doctor on the host
             quorum         ok        HEALTHY  3/3 managers, can lose 1
             clocks         ok        within a second of each other
-            certificates   unknown   no manager has told when its expires
+            certificates   ok        good for more than 7 days
             nodes          ok        all 1 are ready
             ingress        ok        0 published, served by every node
             firewall       ok        no active ufw or firewalld was found
-            names          unknown   not tested: no task runs in an overlay network
+            names          skipped   not tested: no task runs in an overlay network
 
-            0 problems, 0 notes, 3 not checked
+            0 problems, 0 notes, 2 not checked
             """);
   }
 
@@ -133,7 +145,7 @@ class DoctorCommandTest {
         new ReportedProblem(kind, "id", "m2", true, "cause", "its text", "its fix", List.of());
     var status =
         "{\"Health\":{\"Problems\":[%s]},".formatted(ModelJson.write(problem))
-            + ModelJson.write(Views.status(3)).substring(1);
+            + ModelJson.write(status(3)).substring(1);
     var info =
         "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\",\"Cluster\":{\"ID\":\"c\",\"Version\":{\"Index\":1},\"CreatedAt\":\"2026-01-01T00:00:00Z\",\"UpdatedAt\":\"2026-01-01T00:00:00Z\",\"Spec\":{\"SkepEncryptPorts\":%s}}}}"
             .formatted(check.equals("tunnels"));
@@ -218,7 +230,7 @@ class DoctorCommandTest {
             daemon         ok        skep 1.2.2 at its socket
             program        note      this is skep 1.2.3, the daemon 1.2.2
             swarm          ok        m1 is a part of it
-            host           unknown   engine, disk and boot: run skep doctor on the host
+            host           skipped   engine, disk and boot: run skep doctor on the host
             quorum         note      DEGRADED  2/3 managers, can lose 0
             clocks         unknown   not measured on m3, n4; the others are within a second of each other
             certificates   unknown   no manager has told when its expires
@@ -435,16 +447,17 @@ class DoctorCommandTest {
     var status = Views.status(3);
     var nodes = List.of(Views.node("m1", "ready"));
 
-    assertThat(SwarmFindings.clocks(status, status.now(), List.of(), Map.of()))
+    assertThat(SwarmFindings.clocks(status, status.now(), List.of(), Map.of(), Grade.UNKNOWN))
         .extracting(Finding::grade)
         .containsExactly(Grade.UNKNOWN);
     assertThat(
-            SwarmFindings.clocks(status, status.now().plus(Duration.ofSeconds(2)), nodes, Map.of()))
+            SwarmFindings.clocks(
+                status, status.now().plus(Duration.ofSeconds(2)), nodes, Map.of(), Grade.UNKNOWN))
         .extracting(Finding::grade, Finding::found)
         .containsExactly(tuple(Grade.NOTE, "this machine is 2s ahead"));
     assertThat(
             SwarmFindings.clocks(
-                status, status.now().minus(Duration.ofSeconds(41)), nodes, Map.of()))
+                status, status.now().minus(Duration.ofSeconds(41)), nodes, Map.of(), Grade.UNKNOWN))
         .extracting(Finding::grade, Finding::fix)
         .containsExactly(tuple(Grade.FAIL, "on this machine: timedatectl set-ntp true"));
     var expired = ModelJson.write(Views.expiring(status, Duration.ofDays(-1)));

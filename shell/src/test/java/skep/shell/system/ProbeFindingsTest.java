@@ -48,11 +48,11 @@ class ProbeFindingsTest {
           paths     | path    | small only    | FAIL    | packets of 1450 bytes are lost
           paths     | path    | no tcp        | FAIL    | ICMP passes but TCP does not
           paths     | path    | not run       | UNKNOWN | not tested (why) on m1
-          paths     | name    | ok            | UNKNOWN | no overlay network is on two ready nodes
+          paths     | name    | ok            | SKIPPED | no overlay network is on two ready nodes
           names     | name    | failed        | FAIL    | app does not resolve (why) on m1
-          names     | path    | ok            | UNKNOWN | no task runs in an overlay network
+          names     | path    | ok            | SKIPPED | no task runs in an overlay network
           ports     | manager | failed        | FAIL    | m2 cannot be reached at 10.0.1.3:4789 (why) from m1
-          published | path    | ok            | UNKNOWN | not tested: 53/udp
+          published | path    | ok            | SKIPPED | not tested: 53/udp
           backends  | task    | failed        | FAIL    | app on m2 cannot be reached
           egress    | egress  | failed        | FAIL    | masquerading rules are missing on m1
           programs  | program | failed        | NOTE    | is missing on m1
@@ -134,6 +134,6 @@ class ProbeFindingsTest {
         .containsExactly("start Docker");
     assertThat(OutsideProbe.run(List.of(), ports, _ -> Optional.empty()))
         .extracting(Finding::grade)
-        .containsExactly(Grade.UNKNOWN);
+        .containsExactly(Grade.SKIPPED);
   }
 }
