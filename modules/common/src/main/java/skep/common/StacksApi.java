@@ -66,6 +66,11 @@ public final class StacksApi {
       case KEPT_IMAGES -> keptImages(stack);
       case WHOAMI -> UsersApi.caller();
       case STATUS -> ManagersApi.status();
+      case CERTIFICATES -> CertificatesApi.list();
+      case PORTS -> IngressApi.ports();
+      case NETWORK_PROBLEMS -> NetworksApi.problems();
+      case VOLUMES_WITH_FILES -> VolumesApi.withFiles();
+      case DATA_WARNINGS -> VolumesApi.dataWarnings();
     };
   }
 

@@ -19,7 +19,12 @@ public enum StackRead {
   SOURCES("skep/stacks/{id}/sources"),
   KEPT_IMAGES("skep/stacks/{id}/kept-images"),
   WHOAMI("skep/whoami"),
-  STATUS("skep/status");
+  STATUS("skep/status"),
+  CERTIFICATES("certificates"),
+  PORTS("skep/ingress"),
+  NETWORK_PROBLEMS("skep/networks/problems"),
+  VOLUMES_WITH_FILES("skep/volumes"),
+  DATA_WARNINGS("skep/data-warnings");
 
   /// The query parameter that names the wanted reads, separated by commas.
   public static final String PARAMETER = "with";

@@ -12,6 +12,7 @@ import skep.project.up.UpPlan;
 import skep.project.up.UpStep;
 import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
+import skep.shell.stack.ProjectFaults;
 import skep.shell.stack.StackDeploy;
 
 /// Prints the plans of one `up`. A dry run also names the steps that otherwise report when they are
@@ -105,7 +106,9 @@ final class PlanPrinter {
     } else if (!changes.changes().isEmpty()) {
       StackDeploy.show(context, changes, isDry ? "WOULD" : "PLAN", plan::hasOrder);
     } else if (plan.isWhole()) {
-      context.line(plan.files().upToDate(areImagesKnown));
+      var line = plan.files().upToDate(areImagesKnown);
+      boolean works = ProjectFaults.find(context, plan.specs().stack()).isEmpty();
+      context.line(works ? line : line.replace(" is up to date", " is unchanged"));
     }
     BackupWarnings.print(context, plan.specs(), plan.hasAllServices());
   }

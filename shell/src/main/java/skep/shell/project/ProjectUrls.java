@@ -31,6 +31,7 @@ import skep.shell.context.DirectHosts;
 import skep.shell.format.TextTable;
 import skep.shell.project.CheckedAddresses.Published;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
+import skep.shell.stack.ProjectFaults;
 import skep.text.Value;
 
 /// Waits for the certificates of a project's routes, and prints where the project is reached. The
@@ -44,7 +45,8 @@ final class ProjectUrls {
 
   /// @param deployment the id of the one that the command has waited for
   /// @param answerLimit how long the application may take to answer
-  /// @throws UserError when a route does not serve its clients, or the application does not answer
+  /// @throws UserError when the project has a [fault][ProjectFaults], a route does not serve its
+  ///   clients, or the application does not answer
   static Exit print(
       CommandContext context,
       Arguments arguments,
@@ -56,6 +58,8 @@ final class ProjectUrls {
     if (exit != Exit.OK) {
       return exit;
     }
+    // The faults come first, because the requests to the URLs would blame the application.
+    ProjectFaults.requireNone(context, specs.stack());
     var services =
         context.get(ServicesApi.ofStack(specs.stack())).stream()
             .filter(service -> specs.services().containsKey(service.name()))

@@ -52,7 +52,8 @@ final class StatusReader {
 
   /// @param project empty: all
   /// @param screen its width, if a person reads the status
-  /// @return by name; none if there is no such project
+  /// @return by name, and last the failing services outside projects; none if there is no such
+  ///   project
   static List<ProjectStatus> read(
       CommandContext context, Optional<String> project, OptionalInt screen) {
     return new StatusReader(context).read(project, screen);
@@ -79,7 +80,9 @@ final class StatusReader {
               .formatted(stale.get(), project.map(name -> "project " + name).orElse("a project")),
           "see `skep swarm status`");
     }
-    if (stacks.isEmpty() && project.isEmpty()) {
+    // The view of one project has no other services.
+    var outside = ProjectCheck.outsideProjects(swarm);
+    if (stacks.isEmpty() && project.isEmpty() && outside.isEmpty()) {
       requireHealthy(swarm);
     }
     var unread = new TreeMap<StatusTopic, String>();
@@ -122,6 +125,7 @@ final class StatusReader {
       var records = new ProjectRecords(revisions, numbers, own, gaps);
       all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf(), screen));
     }
+    outside.ifPresent(all::add);
     return all;
   }
 

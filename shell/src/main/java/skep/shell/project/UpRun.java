@@ -32,6 +32,7 @@ import skep.shell.command.ReleaseReport;
 import skep.shell.ingress.ClientAddressWarnings;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.service.InPlacePorts;
+import skep.shell.stack.ProjectFaults;
 import skep.shell.stack.StackWait;
 import skep.shell.stack.WaitGoal;
 import skep.text.GoDuration;
@@ -217,8 +218,9 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
   /// Waits until the project's routes have their TLS certificates. `compose up --wait` needs this
   /// separate wait, because that command does not check the application's URLs.
   ///
-  /// @throws UserError if a route gets no certificate
+  /// @throws UserError if the project has a [fault][ProjectFaults], or a route gets no certificate
   public Exit awaitCertificates(UpResult result) {
+
     var wait =
         new CertificateWait(
             context,
@@ -226,6 +228,7 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
             route -> route.state().equals(RouteInfo.NO_CERTIFICATE));
     var exit = wait.run(waitArguments());
     if (exit == Exit.OK) {
+      ProjectFaults.requireNone(context, result.specs().stack());
       wait.requireServed();
     }
     return exit;

@@ -212,7 +212,11 @@ public final class StackCommands {
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }
-    return StackWait.await(context, arguments, stack, changes, false, WaitGoal.verdict());
+    var exit = StackWait.await(context, arguments, stack, changes, false, WaitGoal.verdict());
+    if (exit == Exit.OK) {
+      ProjectFaults.requireNone(context, stack);
+    }
+    return exit;
   }
 
   /// A manager without a leader may not know the newest release.
@@ -283,6 +287,7 @@ public final class StackCommands {
     if (!arguments.isOn("--quiet")) {
       context.line(outcome);
     }
+    ProjectFaults.requireNone(context, stack);
     return Exit.OK;
   }
 

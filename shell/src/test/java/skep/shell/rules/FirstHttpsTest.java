@@ -28,7 +28,7 @@ final class FirstHttpsTest {
       swarm.skep("swarm update --acme-host-check=false --acme-url " + ca).exits(0);
       swarm.reportPortFaults(new PortFault(PublishedPort.tcp(80), "OTHER", StatusTexts.NO_PROXY));
       swarm.skep(shop.line("compose up -d")).exits(0);
-      swarm.skep("stack wait shop").exits(0);
+      swarm.skep("stack wait shop").exits(8);
 
       var late = swarm.skep(shop.line("up --timeout 20s")).exits(5);
 

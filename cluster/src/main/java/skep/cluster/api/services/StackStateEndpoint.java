@@ -89,6 +89,9 @@ public final class StackStateEndpoint {
     read.label(stack)
         .map(label -> Value.noFields().with("label", Value.ofTexts(List.of(label))))
         .ifPresent(filters -> query.put("filters", JsonText.write(filters)));
+    if (read == StackRead.VOLUMES_WITH_FILES) {
+      query.put("files", "1");
+    }
     return plain.with("GET", read.path(stack), "").withQuery(query);
   }
 

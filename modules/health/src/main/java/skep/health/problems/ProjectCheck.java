@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.SwarmStatus;
 import skep.health.BackupText;
 import skep.health.Problem;
 import skep.health.ProblemKind;
+import skep.health.ProblemKind.Impact;
 import skep.health.ProjectStatus;
 import skep.health.ProjectStatus.StatusEntry;
 import skep.health.ProjectStatus.StatusTopic;
@@ -81,6 +84,32 @@ public final class ProjectCheck {
     check.swarm();
     project.services().forEach(row -> check.ports(row.service()));
     return check.sheet.status();
+  }
+
+  /// Returns a status for the services that belong to no project, if one of them has an error.
+  public static Optional<ProjectStatus> outsideProjects(SwarmView swarm) {
+    var sheet = sheet(swarm, row -> row.service().stack().isEmpty());
+    for (var error : sheet.errors()) {
+      sheet.add(StatusTopic.HEALTH, error.name(), FAILING, error.text(), sheet.command(error));
+    }
+    sheet.addSwarmProblems();
+    var status = new ProjectStatus("services outside projects", sheet.status().lines());
+    return sheet.errors().isEmpty() ? Optional.empty() : Optional.of(status);
+  }
+
+  /// Returns the faults of the swarm that keep services of a project from working. Jobs and stopped
+  /// services are not expected to work at this moment.
+  public static List<Problem> faults(SwarmView swarm, String project) {
+    Predicate<ServiceHealth> isWanted =
+        row -> row.desired() > 0 && !row.service().spec().runsToEnd();
+    var sheet = sheet(swarm, isWanted.and(row -> row.service().stack().equals(project)));
+    return sheet.errors().stream().filter(it -> it.kind().impact == Impact.OUTAGE).toList();
+  }
+
+  private static StatusSheet sheet(SwarmView swarm, Predicate<ServiceHealth> isChosen) {
+    var rows = swarm.health().services().stream().filter(isChosen).toList();
+    var records = new ProjectRecords(List.of(), Optional.empty(), new TreeMap<>(), List.of());
+    return new StatusSheet(new StackHealth("", rows), swarm, records, swarm.asOf());
   }
 
   /// Why the view may be out of date; empty if it is current.

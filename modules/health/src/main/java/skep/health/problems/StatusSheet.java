@@ -59,9 +59,9 @@ final class StatusSheet {
             .sorted(BEST_FIRST)
             .toList();
     this.allProblems = swarm.problemList(now);
-    // Without a working leader no command can cure anything.
+    // Without a working leader no command can cure anything. A diagnosis needs a whole project.
     this.diagnoses =
-        ProjectCheck.staleness(swarm).isPresent()
+        ProjectCheck.staleness(swarm).isPresent() || project.name().isEmpty()
             ? List.of()
             : Diagnosis.of(
                 project.services(),
@@ -163,6 +163,12 @@ final class StatusSheet {
                 .map(this::ownCommand))
         .map(next -> withNext(volume, next))
         .orElse(volume);
+  }
+
+  /// Returns the errors that affect the services, without those that follow from another error.
+  List<Problem> errors() {
+    var errors = allProblems.stream().filter(Problem::isError);
+    return errors.filter(it -> concerns(it) && !isSwarmLine(it)).toList();
   }
 
   boolean hasService(String name) {

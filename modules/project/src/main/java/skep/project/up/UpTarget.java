@@ -32,8 +32,6 @@ public final class UpTarget {
           StackRead.VOLUMES,
           StackRead.NODES,
           StackRead.BLOCKED_PORTS);
-  private static final List<StackRead> AFTER_ROLLOUT =
-      List.of(StackRead.SERVICES, StackRead.TASKS, StackRead.NODES, StackRead.ROUTES);
 
   private final ProjectContext caller;
   private final AttemptContext context;
@@ -166,7 +164,7 @@ public final class UpTarget {
   /// Brings the snapshot up to date after a wait.
   public void afterRollout(StackChanges changes) {
     if (!changes.isSettled()) {
-      refresh(AFTER_ROLLOUT);
+      refresh(List.of(StackRead.values()));
     }
   }
 
