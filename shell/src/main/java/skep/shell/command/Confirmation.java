@@ -45,6 +45,14 @@ public final class Confirmation {
   /// @throws UserError with exit code 9 when it was not; nothing was changed then
   public static void severe(
       CommandContext context, Arguments arguments, String what, String name, String... aliases) {
+    if (arguments.has("--confirm") || !arguments.isOn("--yes")) {
+      byName(context, arguments, what, name, aliases);
+    }
+  }
+
+  /// Like [#severe], for a question about data that `--yes` does not answer.
+  public static void byName(
+      CommandContext context, Arguments arguments, String what, String name, String... aliases) {
     Predicate<String> isName = typed -> typed.equals(name) || List.of(aliases).contains(typed);
     if (arguments.has("--confirm")) {
       if (!isName.test(arguments.text("--confirm"))) {
@@ -53,7 +61,7 @@ public final class Confirmation {
       }
       return;
     }
-    if (arguments.isOn("--yes") || arguments.isOn(DryRunFlag.NAME)) {
+    if (arguments.isOn(DryRunFlag.NAME)) {
       return;
     }
     var keyboard = context.console().keyboard();
