@@ -133,12 +133,14 @@ public record NewerCopies(VolumeFacts facts) {
 
   /// Whether a home of the volume has all writes of the volume on this node. Only a move gives
   /// another node the record of this volume's last round, and a move copies that round after the
-  /// services have stopped.
+  /// services have stopped. A round with an earlier marker came here with a move, and so says
+  /// nothing about the writes since.
   public boolean isInHome(String name, String nodeId) {
     var homes = facts.homes(name).stream().map(Home::nodeId).toList();
     return facts.copy(nodeId, name).stream()
         .flatMap(copy -> copy.rounds().reversed().stream().limit(1))
         .filter(last -> last.number() > 0)
+        .filter(last -> facts.marker(nodeId, name).equals(Optional.of(last.marker())))
         .anyMatch(last -> holders(last).anyMatch(homes::contains));
   }
 
