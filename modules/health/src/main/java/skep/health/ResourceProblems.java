@@ -64,7 +64,7 @@ final class ResourceProblems {
         Remedy.of(step, "remove unused images from all nodes", "skep image prune", Consent.CONFIRM)
             .withNote(
                 "Only those that skep pushed or pulled, and that no service or revision needs."),
-        Remedy.of(step, "delete the set-aside copies of volumes", "skep volume prune", Consent.ASKS)
+        Remedy.of(step, "delete the redundant copies of volumes", "skep volume prune", Consent.ASKS)
             .withLoss("The copies are deleted for good. The command lists them first."));
   }
 

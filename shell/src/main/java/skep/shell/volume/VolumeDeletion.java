@@ -132,16 +132,15 @@ public final class VolumeDeletion {
     var deletions = new LinkedHashMap<String, ApiWrite<Boolean>>();
     for (var volume : client.withSizes(volumes)) {
       for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
-        if (!isChosen.test(copy.node())) {
+        if (!isChosen.test(copy.node()) || spares(context, arguments, volume, copy.node())) {
           continue;
         }
         var text = volume.name() + " on " + VolumeText.copy(copy, context.pacer().now());
         var removal = VolumesApi.removeSetAside(volume.name(), copy.nodeId(), false);
         boolean isUsable =
             DivergedText.isReadable(copy) && copy.tasks().isEmpty() && volume.problem().isEmpty();
-        if (copy.divergedAt().isPresent() && !takesDiverged) {
-          keepDiverged(context, volume, text);
-        } else if (copy.divergedAt().isPresent()
+        if (takesDiverged
+            && copy.divergedAt().isPresent()
             && (isUsable || arguments.has("--copy") || !hasDivergedCopy(volume))) {
           removal = VolumesApi.removeSetAside(volume.name(), copy.nodeId(), true);
           // A refusal comes before the question. Any request would end a dry run before its list.
@@ -159,14 +158,12 @@ public final class VolumeDeletion {
     }
     for (var volume : named) {
       for (var copy : volume.replaced()) {
-        if (!isChosen.test(copy.id())) {
+        if (!isChosen.test(copy.id()) || spares(context, arguments, volume, copy.id())) {
           continue;
         }
         var text = String.join(", ", copy.volumes()) + " on " + StandbyText.replaced(copy, now);
 
-        if (copy.divergedAt().isPresent() && !takesDiverged) {
-          keepDiverged(context, volume, text);
-        } else if (volume.problem().isEmpty()) {
+        if (volume.problem().isEmpty()) {
           deletions.put(text, VolumesApi.removeReplaced(copy.id(), takesDiverged));
         } else {
           context.warn("kept until the home's data is available: " + text);
@@ -219,10 +216,23 @@ public final class VolumeDeletion {
     return volume.replaced().stream().anyMatch(copy -> copy.divergedAt().isPresent());
   }
 
-  private static void keepDiverged(CommandContext context, VolumeInfo volume, String text) {
-    context.warn(
-        "kept, because it may have writes that exist nowhere else: %s; see `skep volume old-copies %s`"
-            .formatted(text, volume.name()));
+  /// Returns whether `prune` lacks the consent to delete an old copy, and if so, tells the user. A
+  /// copy that may have writes of its own needs its volume's name, and a diverged one also a flag.
+  private static boolean spares(
+      CommandContext context, Arguments arguments, VolumeInfo volume, String id) {
+    boolean isNamed = !arguments.positionals().isEmpty();
+    boolean takesDiverged = arguments.isOn("--diverged");
+    var kept =
+        OldCopy.of(volume).stream()
+            .filter(copy -> copy.id().equals(id) && copy.mayHoldOnlyWrites())
+            .filter(copy -> !isNamed || (copy.kind() == OldCopy.Kind.DIVERGED && !takesDiverged))
+            .toList();
+    for (var copy : kept) {
+      context.warn(
+          "kept, because it may have writes that exist nowhere else: the %s copy of %s on %s; `%s` deletes it"
+              .formatted(copy.kind().word(), copy.volume(), copy.node(), copy.delete().command()));
+    }
+    return !kept.isEmpty();
   }
 
   /// Repeats the request while nodes are deleting.
