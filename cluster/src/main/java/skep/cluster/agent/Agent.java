@@ -46,6 +46,7 @@ import skep.protocol.model.VolumeClaim;
 /// - All containers are stopped, but kept, if the leader says that this host is a clone of the
 ///   node's real host. The same happens if the leader yields to a newer epoch and no new session
 ///   begins within [#YIELD_TIMEOUT].
+/// - An operator who replaces this node as a home stops its tasks with a [VolumeFence].
 /// - All containers are removed when the node leaves the swarm or is removed from it.
 public final class Agent {
   private static final System.Logger LOG = System.getLogger(Agent.class.getName());
@@ -72,6 +73,7 @@ public final class Agent {
   private final VolumeTracker volumes;
   private final CopyRunner copies;
   private final StatusReporter reports;
+  private final VolumeFence fence;
 
   /// The contents of secrets and configs by id, which arrive ahead of the assignment that needs
   /// them.
@@ -145,6 +147,11 @@ public final class Agent {
     this.description = initialDescription(config);
     this.tlsInfo = config.tlsInfo();
     this.reports = new StatusReporter(loop, session, runner::isStarting);
+    this.fence = new VolumeFence(loop, session, runner);
+  }
+
+  public VolumeFence fence() {
+    return fence;
   }
 
   /// Begins to look for existing containers and to connect to a manager. Call this method only
@@ -291,6 +298,7 @@ public final class Agent {
     ingress.clear();
     loop.schedule(CLEAR_TIMEOUT, this::cleared);
     runner.assignNothing();
+    fence.end();
   }
 
   private void cleared() {
@@ -407,6 +415,7 @@ public final class Agent {
           assignments.whole(), assignments.tasks(), assignments.removed(), fileData, description);
       fileData.clear();
       if (assignments.whole()) {
+        fence.end();
         reportNewerStatuses(assignments);
       }
     }

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import skep.cluster.agent.AgentReconciler.TaskStep;
 import skep.cluster.agent.AgentSession.RetryDelays;
 import skep.cluster.agent.ComposeSteps.NameFacts;
@@ -19,6 +21,7 @@ import skep.cluster.loop.EventLoop;
 import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.TaskOrders;
 import skep.core.store.TaskReason;
+import skep.core.volumes.InPlaceVolumes;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
 import skep.model.ManualState;
@@ -37,6 +40,9 @@ import skep.spec.DataMounts;
 final class AssignedTask {
   private static final Duration FIRST_RETRY = Duration.ofMillis(200);
   private static final Duration MAX_RETRY = Duration.ofSeconds(10);
+
+  /// The longest stop grace period under a [VolumeFence], for which an operator is waiting.
+  private static final Duration FENCE_GRACE = Duration.ofMinutes(1);
 
   private final String id;
   private final RetryDelays backoff;
@@ -78,6 +84,9 @@ final class AssignedTask {
 
   /// Whether the node has lost its leader since the task was last assigned.
   private boolean isAlone;
+
+  /// Whether a [VolumeFence] has covered the task since its container last started.
+  private boolean wasFenced;
 
   /// The last status in which the task was running.
   private Optional<TaskStatus> lastRunning = Optional.empty();
@@ -178,6 +187,31 @@ final class AssignedTask {
   boolean writes(String source) {
     return mounts.written().contains(source)
         || seen.container().filter(found -> found.written().contains(source)).isPresent();
+  }
+
+  /// Returns whether a fence of these volumes covers the task, and remembers that for its restart.
+  boolean applyFence(List<String> volumes) {
+    boolean isCovered = volumes.stream().anyMatch(this::uses);
+    wasFenced |= isCovered;
+    return isCovered;
+  }
+
+  /// Returns whether the container may be running with one of the volumes. The mounts of a task
+  /// that was never assigned are unknown until its container has been inspected.
+  boolean mayRunOn(List<String> volumes) {
+    boolean isChanging = seen.container().isPresent() && (isStale || seen.running().isPresent());
+    return volumes.stream().anyMatch(this::uses)
+        ? isChanging || isIn(Phase.RUNNING)
+        : isChanging && name.isEmpty();
+  }
+
+  /// A volume that stands for a host directory is used through bind mounts.
+  private boolean uses(String volume) {
+    var source = InPlaceVolumes.hostDirectory(volume).orElse(volume);
+    var inspected = seen.container().stream().flatMap(found -> found.written().stream());
+    return mounts.volumes().containsKey(volume)
+        || Stream.concat(mounts.written().stream(), inspected)
+            .anyMatch(it -> it.equals(volume) || DataMounts.isWithin(it, source));
   }
 
   /// A host port of this task that the container of one of `all` still has. The scheduler counts a
@@ -389,6 +423,11 @@ final class AssignedTask {
       var shown = health.shown(ProbeRunner.withReadiness(orders, current));
       var manual = new ManualSteps(own, orders, current, now);
       var restarts = new RestartSteps(own, orders, current, now);
+      var resumed = wasFenced ? restarts.afterFence() : Optional.<TaskStep>empty();
+      if (resumed.isPresent()) {
+        return resumed.get();
+      }
+      wasFenced = false;
       var planned =
           manual
               .next(wasRemoved)
@@ -411,8 +450,9 @@ final class AssignedTask {
 
   /// The next call that stops its container, and keeps it.
   Optional<EngineOperation> halt() {
+    var limit = wasFenced && grace.compareTo(FENCE_GRACE) > 0 ? FENCE_GRACE : grace;
     return inspection()
-        .orElseGet(() -> AgentReconciler.clear(seen, grace))
+        .orElseGet(() -> AgentReconciler.clear(seen, limit))
         .operation()
         .filter(operation -> !(operation instanceof EngineOperation.Remove));
   }
@@ -493,6 +533,7 @@ final class AssignedTask {
   }
 
   void started() {
+    wasFenced = false;
     isStartDue = false;
     isStale = true;
     seen = seen.withIsUnhealthy(false);

@@ -10,6 +10,7 @@ import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.LocalRestarts;
+import skep.model.ManualState.ManualPhase;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -54,6 +55,32 @@ record RestartSteps(Task task, TaskOrders orders, Observation seen, Instant now)
     if (!isCounted(container.changedAt())) {
       return report("restarting", RestartOrder.counted(ended(planned), container.changedAt()));
     }
+    return start(container);
+  }
+
+  /// Returns the step that starts a container which a [VolumeFence] has stopped, whatever its
+  /// restart policy is. Returns empty if the usual rules apply: for a job, which must not run
+  /// twice, for a container that a user has stopped, and for a task that is to end.
+  Optional<TaskStep> afterFence() {
+    var status = seen.status();
+    if (task.desiredState() != TaskState.RUNNING
+        || (status.state() != TaskState.STARTING && status.state() != TaskState.RUNNING)
+        || status.isIn(ManualPhase.STOPPED)
+        || seen.failure().isPresent()) {
+      return Optional.empty();
+    } else if (!seen.isEngineReachable() || seen.running().isPresent()) {
+      return Optional.of(TaskStep.WAIT);
+    }
+    var restarts = status.restarts();
+    return seen.container()
+        .filter(it -> it.phase() == Phase.EXITED && !it.isAttached())
+        .map(it ->
+            status.state() == TaskState.STARTING || isCounted(it.changedAt())
+                ? start(it)
+                : report("restarting", restarts.plus(it.changedAt(), restarts.failures(), "")));
+  }
+
+  private TaskStep start(TaskContainer container) {
     return seen.busyMount().isPresent() || seen.busyPort().isPresent()
         ? TaskStep.WAIT
         : TaskStep.run(new EngineOperation.Start(container.containerId()));

@@ -97,6 +97,9 @@ final class TaskRunner {
   /// Whether all containers must stay stopped until the next assignment.
   private boolean isHalted;
 
+  /// The volumes whose tasks must stay stopped; see [VolumeFence].
+  private List<String> fenced = List.of();
+
   private boolean isStopped;
   private boolean isHealthPollScheduled;
   private Optional<EventLoop.Timer> listTimer = Optional.empty();
@@ -256,6 +259,22 @@ final class TaskRunner {
     advanceAll();
   }
 
+  /// Keeps the tasks of exactly these volumes stopped. All containers are inspected again, because
+  /// a listing does not show the mounts of a task that is known only by its container.
+  void fence(List<String> volumes) {
+    fenced = volumes;
+    tasks.values().forEach(AssignedTask::markStale);
+    advanceAll();
+  }
+
+  boolean hasStoppedFencedTasks() {
+    return hasListed && tasks.values().stream().noneMatch(task -> task.mayRunOn(fenced));
+  }
+
+  boolean isEngineReachable() {
+    return isEngineReachable;
+  }
+
   /// Stops and removes all of the swarm's containers on this node, and then calls
   /// [Outcome#cleared].
   void assignNothing() {
@@ -347,6 +366,9 @@ final class TaskRunner {
       task.markStale();
     } else if (known.isEmpty() && task.seen().running().isEmpty()) {
       task.see(task.seen().withContainer(container));
+      if (!fenced.isEmpty()) {
+        task.markStale();
+      }
     }
   }
 
@@ -472,7 +494,7 @@ final class TaskRunner {
       return;
     }
     task.see(task.seen().withIsEngineReachable(isEngineReachable && hasListed));
-    if (isHalted) {
+    if (task.applyFence(fenced) || isHalted) {
       task.halt().ifPresent(operation -> operations.begin(task, operation, isClearing));
       return;
     }

@@ -68,6 +68,11 @@ public interface NodeControl {
     return Optional.empty();
   }
 
+  /// Answers requests to stop the tasks of volumes that get another home; empty without an agent.
+  default Optional<Route.NodeHandler> fence() {
+    return Optional.empty();
+  }
+
   /// Operations of a manager; empty on a worker.
   Optional<ManagerAccess> manager();
 

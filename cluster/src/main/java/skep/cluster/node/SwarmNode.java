@@ -21,6 +21,7 @@ import skep.cluster.api.NodeControl;
 import skep.cluster.api.NodeControl.NodeInfo;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.NodeControl.RecoveryControl;
+import skep.cluster.api.Route;
 import skep.cluster.api.SwarmTexts;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.ca.SwarmTls;
@@ -354,6 +355,11 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   @Override
   public Optional<Overlay> overlay() {
     return member.parts().map(parts -> parts.agent().overlay());
+  }
+
+  @Override
+  public Optional<Route.NodeHandler> fence() {
+    return member.parts().map(parts -> parts.agent().fence());
   }
 
   @Override

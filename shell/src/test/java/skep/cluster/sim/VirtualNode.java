@@ -15,6 +15,7 @@ import skep.cluster.api.CommandHandler;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeControl;
 import skep.cluster.api.NodeControl.NodeInfo;
+import skep.cluster.api.Route;
 import skep.cluster.api.http.UnixApiServer;
 import skep.cluster.api.local.NodeApi;
 import skep.cluster.api.server.Endpoints;
@@ -207,6 +208,11 @@ final class VirtualNode implements NodeControl, AutoCloseable {
   @Override
   public Optional<ManagerAccess> manager() {
     return manager;
+  }
+
+  @Override
+  public Optional<Route.NodeHandler> fence() {
+    return agent.map(InMemoryAgent::fence);
   }
 
   @Override

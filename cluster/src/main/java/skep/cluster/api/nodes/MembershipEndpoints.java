@@ -69,6 +69,8 @@ public record MembershipEndpoints(NodeControl node, String version) {
         Route.node("POST", RESTORE, this::restore),
         Route.node("GET", "/skep/member", _ -> memberState()),
         Route.node("GET", "/skep/member/volumes", _ -> ownVolumes()),
+        Route.node("POST", "/skep/fence/{id}", this::fence),
+        Route.node("DELETE", "/skep/fence/{id}", this::fence),
         Route.node("POST", "/skep/nodes/{id}/rejoin-ticket", this::rejoinTicket),
         Route.node("POST", "/skep/rejoin", this::rejoin));
   }
@@ -220,6 +222,11 @@ public record MembershipEndpoints(NodeControl node, String version) {
       return ApiResponse.error(503, Failures.message(cause));
     }
     throw new CompletionException(cause);
+  }
+
+  private CompletableFuture<ApiResponse> fence(Call call) {
+    var absent = new ControlException(Kind.NOT_IN_SWARM, "its daemon is locked, or in no swarm");
+    return node.fence().orElseThrow(() -> absent).answer(call);
   }
 
   private CompletableFuture<ApiResponse> rejoinTicket(Call call) {

@@ -163,6 +163,8 @@ public final class RouteRoles {
         GET /skep/backup
         GET /skep/disks
         GET /skep/engine-sockets
+        POST /skep/fence/{id}
+        DELETE /skep/fence/{id}
         GET /skep/hosts
         POST /skep/hosts
         POST /skep/image-reports

@@ -21,6 +21,7 @@ import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.AgentListener;
 import skep.cluster.agent.Ingress;
+import skep.cluster.api.Route;
 import skep.cluster.api.VolumeGeneration;
 import skep.cluster.api.http.ReverseCallClient;
 import skep.cluster.api.server.SwarmApi;
@@ -217,6 +218,10 @@ public final class AgentRuntime implements AutoCloseable {
 
   public Transfers transfers() {
     return transfers;
+  }
+
+  public Route.NodeHandler fence() {
+    return services.fence();
   }
 
   public Overlay overlay() {

@@ -55,6 +55,7 @@ final class NodeServices implements AutoCloseable {
   private final Means means;
   private final Transfers transfers;
   private final Supplier<Agent> agent;
+  private final FenceRequests fence;
   private final LogStore savedLogs;
   private final LogSaver logSaver;
   private final ContainerCalls desk;
@@ -79,6 +80,7 @@ final class NodeServices implements AutoCloseable {
     this.means = means;
     this.transfers = transfers;
     this.agent = agent;
+    this.fence = new FenceRequests(stateDirectory.resolve("fence"), fileSettings.nodeId(), agent);
     this.files = new NodeFiles(fileSettings, means.engine().mounts(), transfers);
     this.copier = copier(fileSettings.nodeId(), clock);
     this.registries = new RegistryCalls(means.engine().registries());
@@ -138,6 +140,10 @@ final class NodeServices implements AutoCloseable {
         : new MemoryCopier(nodeId, volumes, transfers, clock, report);
   }
 
+  FenceRequests fence() {
+    return fence;
+  }
+
   MountPreparer mounts() {
     return files;
   }
@@ -153,6 +159,7 @@ final class NodeServices implements AutoCloseable {
   /// Also starts the agent, which needs the images to be ready first.
   void start() {
     images.ifPresent(NodeImages::start);
+    fence.load();
     agent.get().start();
     files.start();
     backups.start();

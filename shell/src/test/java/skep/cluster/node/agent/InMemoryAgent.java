@@ -16,6 +16,7 @@ import skep.cluster.agent.LogKeeper;
 import skep.cluster.agent.MountPreparer;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
+import skep.cluster.api.Route;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.data.files.NodeFiles;
 import skep.cluster.engine.Engine;
@@ -130,6 +131,10 @@ public final class InMemoryAgent implements AutoCloseable {
 
   public void sayGoodbye() {
     agent.sayGoodbye();
+  }
+
+  public Route.NodeHandler fence() {
+    return services.fence();
   }
 
   public Transfers transfers() {
