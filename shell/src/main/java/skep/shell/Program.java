@@ -40,6 +40,7 @@ import skep.protocol.TransferRequest;
 import skep.protocol.TransferStream;
 import skep.protocol.UserRequests;
 import skep.shell.ShellCompletion.DaemonNames;
+import skep.shell.bootstrap.OperatorLogin;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandContext.DaemonStarter;
 import skep.shell.command.CommandResult;
@@ -216,7 +217,8 @@ public final class Program {
         new NodeEntries(own, own.environment(), version, demo),
         version,
         new Caller(this, shell),
-        new CommandResult());
+        new CommandResult(),
+        OperatorLogin::new);
   }
 
   /// The program that runs a command, and the shell in which it does, if any.

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import skep.base.text.ShellWords;
 import skep.client.ApiClient;
 import skep.common.Api;
+import skep.common.HostLogin;
 import skep.common.Pacer;
 import skep.shell.command.Command;
 import skep.shell.command.CommandContext;
@@ -39,6 +40,7 @@ public final class Run implements Pacer, NodeEntry {
   private Instant now = START;
   private int exit;
   private boolean isRealTime;
+  private HostLogin login = HostLogin.NONE;
 
   private Run() {}
 
@@ -86,9 +88,21 @@ public final class Run implements Pacer, NodeEntry {
   /// Against a daemon, in the time of `pacer`.
   public static Run paced(
       Pacer pacer, Api api, Map<String, String> environment, String line, String... typed) {
+    return paced(pacer, api, HostLogin.NONE, environment, line, typed);
+  }
+
+  /// The same by an operator whose SSH login to any host is `login`.
+  public static Run paced(
+      Pacer pacer,
+      Api api,
+      HostLogin login,
+      Map<String, String> environment,
+      String line,
+      String... typed) {
     var keyboard = typed.length == 0 ? FakeKeyboard.NOBODY : new FakeKeyboard(typed);
-    return new Run()
-        .execute(CommandsForTests.table(), api, pacer, line, false, keyboard, environment);
+    var run = new Run();
+    run.login = login;
+    return run.execute(CommandsForTests.table(), api, pacer, line, false, keyboard, environment);
   }
 
   /// The same with both streams on a terminal, which gets all output.
@@ -164,7 +178,8 @@ public final class Run implements Pacer, NodeEntry {
             this,
             () -> "1.2.3",
             listener,
-            new CommandResult());
+            new CommandResult(),
+            (_, _) -> login);
     exit =
         new Shell(table, context, ShortNames.resolver(ProjectFinder.LOCAL))
             .run(ShellWords.split(line));

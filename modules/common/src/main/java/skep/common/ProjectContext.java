@@ -15,6 +15,11 @@ public interface ProjectContext extends PlanContext {
 
   UserInterface ui();
 
+  /// Returns the login to the host of a node, without connecting yet.
+  default HostLogin login(String nodeId) {
+    return HostLogin.NONE;
+  }
+
   @Override
   default <T> T get(ApiRead<T> read) {
     return api().get(read);

@@ -111,21 +111,21 @@ final class Bootstrap implements AutoCloseable {
       CommandContext context, Arguments arguments, Inventory inventory, HostSource source) {
     HostsOptions.requireKeyFile(context, arguments);
     var secrets = new AskedSecrets(context::console, HostsOptions.password(context, arguments));
-    var places = places(context);
-    var config =
-        SshConfig.ofSystem(
-                places.home(),
-                configured(context, arguments, inventory),
-                context.console().environment().getOrDefault("PATH", ""))
-            .remembering(new Contexts(places).openSshLogins(inventory.cluster()));
-    var probe =
-        new HostProbe(
-            inventory,
-            new SshConnector(config, secrets, context.console().environment()),
-            secrets,
-            new SwarmOverSsh());
+    var connector =
+        connector(context, inventory.cluster(), configured(context, arguments, inventory), secrets);
+    var probe = new HostProbe(inventory, connector, secrets, new SwarmOverSsh());
     return new Bootstrap(
         context, arguments, inventory, source, probe, ProgramJar.of(arguments.text("--jar")));
+  }
+
+  /// @param file an SSH configuration in place of the user's
+  static SshConnector connector(
+      CommandContext context, String swarm, Optional<Path> file, AskedSecrets secrets) {
+    var places = places(context);
+    var config =
+        SshConfig.ofSystem(places.home(), file, context.environment().getOrDefault("PATH", ""))
+            .remembering(new Contexts(places).openSshLogins(swarm));
+    return new SshConnector(config, secrets, context.environment());
   }
 
   /// A missing file is refused here: without it every host would look dead.

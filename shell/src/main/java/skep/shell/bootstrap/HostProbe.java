@@ -128,10 +128,10 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
 
   @Override
   public SshAddress resolve(String word, Login login) {
-    return resolved.computeIfAbsent(List.of(word, login), _ -> configured(word, login));
+    return resolved.computeIfAbsent(List.of(word, login), _ -> configured(connector, word, login));
   }
 
-  private SshAddress configured(String word, Login login) {
+  static SshAddress configured(SshConnector connector, String word, Login login) {
     try {
       var route = connector.route(word, login);
       var host = route.getLast();

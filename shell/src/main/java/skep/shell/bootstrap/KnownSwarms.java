@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.bootstrap.inventory.Cidr;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.HostWords;
@@ -128,6 +129,13 @@ final class KnownSwarms {
               .formatted(inUse.orElseThrow()),
           "list its hosts with skep bootstrap apply -f hosts.yaml, or use --swarm " + cluster);
     }
+  }
+
+  /// The host of that name with its whole login, if the swarm's saved inventory has it.
+  Stream<HostEntry> savedHost(String cluster, String name) {
+    return Optional.ofNullable(inventories.get(cluster)).stream()
+        .flatMap(saved -> saved.hosts().stream().map(host -> host.withLogin(saved.login(host))))
+        .filter(host -> host.name().equals(name));
   }
 
   boolean isKnown(String cluster) {

@@ -3,10 +3,12 @@ package skep.shell.command;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import skep.common.Api;
 import skep.common.Exit;
+import skep.common.HostLogin;
 import skep.common.Pacer;
 import skep.common.ProjectContext;
 import skep.common.RetryingApi;
@@ -18,6 +20,7 @@ import skep.shell.terminal.LiveTable;
 /// Context of a running command: daemon, output, time.
 ///
 /// @param release of this program; to find it out takes a while
+/// @param logins finds the operator's login to a host by the id of its node
 public record CommandContext(
     Console console,
     Api api,
@@ -26,7 +29,8 @@ public record CommandContext(
     NodeEntry nodeEntry,
     Supplier<String> release,
     ContextListener listener,
-    CommandResult result)
+    CommandResult result,
+    BiFunction<CommandContext, String, HostLogin> logins)
     implements ProjectContext {
   /// Set by the script of the plugin for `docker compose`, to the address of the Engine that
   /// Docker's client would use.
@@ -50,7 +54,8 @@ public record CommandContext(
         nodeEntry,
         release,
         ContextListener.NONE,
-        new CommandResult());
+        new CommandResult(),
+        (_, _) -> HostLogin.NONE);
   }
 
   /// Whether Docker's client runs this command as `docker compose`.
@@ -61,7 +66,7 @@ public record CommandContext(
   /// The same command with another place for its output.
   public CommandContext with(Console other) {
     return new CommandContext(
-        other, api, pacer, daemonStarter, nodeEntry, release, listener, result);
+        other, api, pacer, daemonStarter, nodeEntry, release, listener, result, logins);
   }
 
   /// Runs a command that shows its rollout in a [LiveTable], unless it is quiet.
@@ -74,7 +79,7 @@ public record CommandContext(
   /// The same command with another way to the swarm.
   public CommandContext with(Api other) {
     return new CommandContext(
-        console, other, pacer, daemonStarter, nodeEntry, release, listener, result);
+        console, other, pacer, daemonStarter, nodeEntry, release, listener, result, logins);
   }
 
   /// The same command with `wanted` as its only output; its text goes to stderr.
@@ -82,7 +87,7 @@ public record CommandContext(
     var err = console.err();
     var text = new Console(err, err, false, environment(), console.keyboard()).forPerson();
     return new CommandContext(
-        text, api, pacer, daemonStarter, nodeEntry, release, listener, wanted);
+        text, api, pacer, daemonStarter, nodeEntry, release, listener, wanted, logins);
   }
 
   @Override
@@ -114,7 +119,15 @@ public record CommandContext(
   /// The same command with the requests and pauses of `other`.
   public CommandContext through(ProjectContext other) {
     return new CommandContext(
-        console, other.api(), other.pacer(), daemonStarter, nodeEntry, release, listener, result);
+        console,
+        other.api(),
+        other.pacer(),
+        daemonStarter,
+        nodeEntry,
+        release,
+        listener,
+        result,
+        logins);
   }
 
   @Override
@@ -125,6 +138,11 @@ public record CommandContext(
   @Override
   public UserInterface ui() {
     return new ConsoleInterface(console);
+  }
+
+  @Override
+  public HostLogin login(String nodeId) {
+    return logins.apply(this, nodeId);
   }
 
   /// The word for a project's version. Scripts get "revision", because they may parse that word.

@@ -75,7 +75,8 @@ public final class DryRunFlag {
             context.nodeEntry(),
             context.release(),
             ContextListener.NONE,
-            context.result());
+            context.result(),
+            context.logins());
     try {
       return command.handler().run(dry, arguments);
     } catch (PassedOnExit _) {

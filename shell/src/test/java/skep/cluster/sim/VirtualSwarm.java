@@ -31,6 +31,7 @@ import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.join.Founding;
 import skep.common.Api;
+import skep.common.HostLogin;
 import skep.core.SampleRecords;
 import skep.core.requests.ControlRequest.InitCluster;
 import skep.core.store.ClusterState;
@@ -212,6 +213,25 @@ public final class VirtualSwarm extends ScriptedSwarm {
     var run = Run.paced(test, new VirtualApi(api, this::leader), environment, line, typed);
     pass(AFTER_COMMAND);
     return run;
+  }
+
+  /// Runs a command of an operator who has an SSH login to the hosts.
+  public Run skep(HostLogin login, Api api, String line, String... typed) {
+    var run = Run.paced(test, new VirtualApi(api, this::leader), login, NO_HOME, line, typed);
+    pass(AFTER_COMMAND);
+    return run;
+  }
+
+  /// A login that leads to the daemon of this node, also while its links are broken.
+  public HostLogin loginTo(int node) {
+    return (request, _) -> {
+      var response =
+          CompletableFuture.runAsync(() -> request.to(client(node)), Thread::startVirtualThread);
+      await("the host responds", response::isDone);
+      if (response.isCompletedExceptionally()) {
+        throw (RuntimeException) response.exceptionNow();
+      }
+    };
   }
 
   /// Runs a command whose output goes to `terminal`.
