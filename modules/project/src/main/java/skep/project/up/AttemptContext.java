@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import skep.common.Api;
+import skep.common.HostLogin;
 import skep.common.Pacer;
 import skep.common.ProjectContext;
 import skep.common.UserInterface;
@@ -47,6 +48,11 @@ final class AttemptContext implements ProjectContext {
     if (isNew(text)) {
       caller.warn(text);
     }
+  }
+
+  @Override
+  public HostLogin login(String nodeId) {
+    return caller.login(nodeId);
   }
 
   @Override
