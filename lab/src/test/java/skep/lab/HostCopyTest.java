@@ -63,7 +63,7 @@ final class HostCopyTest {
     assertThat(skep.containers(3, "db")).isEqualTo(container);
     assertThat(swarm.sh(4, "cat " + ROWS).ok()).isEqualTo("old");
 
-    swarm.sh(1, found(problem, "skep volume home data") + " --yes " + node(4)).ok();
+    swarm.sh(1, found(problem, "skep volume home data") + " --confirm data " + node(4)).ok();
     Await.within(TIMEOUT, "db runs on h4", () -> skep.running("db", 4) == 1);
     assertThat(swarm.in(4, "db", "cat /data/rows").ok()).isEqualTo("old");
     assertThat(swarm.sh(3, "cat " + ROWS).ok()).isEqualTo("new");

@@ -49,7 +49,7 @@ final class VolumeMoveTest {
       swarm.awaitOutput("service why db", "skep volume promote");
       var asked = swarm.typed("volume promote pgdata");
       assertThat(asked.exit()).isEqualTo(9);
-      assertThat(asked.stderr()).contains("LOST: everything", "only cut off");
+      assertThat(asked.stderr()).contains("LOST: everything", "may still be running");
       assertThat(skep.running("db", 1, 2)).as("no failover by itself").isZero();
 
       swarm.typed("volume promote --confirm pgdata pgdata").ok();

@@ -88,7 +88,9 @@ final class VolumeRecoveryTest {
     skep.host(2).install(skep.host(1).root().resolve("root/data.tar"), "/root/data.tar");
     swarm.sh(2, TAR + "-xf /root/data.tar").ok();
 
-    swarm.typed("volume home data %s && skep scale --detach db=1".formatted(node(2))).ok();
+    swarm
+        .typed("volume home data %s --confirm data && skep scale --detach db=1".formatted(node(2)))
+        .ok();
     assertThat(onlyOn(2, "echo two >>/data/rows; cat /data/rows")).isEqualTo("one\ntwo");
     assertThat(swarm.sh(2, "docker volume ls").ok()).contains("skep-marker-");
   }

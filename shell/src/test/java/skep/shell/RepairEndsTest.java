@@ -179,10 +179,16 @@ final class RepairEndsTest {
 
     engine.fillDisk(true);
     it.repair("remove unused images", "y");
-    it.repair("delete the set-aside copies of volumes", "", "delete");
+    it.repair("delete the redundant copies of volumes", "");
+    assertThat(engine.volumes().list().join()).as("it may have writes of its own").isNotEmpty();
+    it.skep("volume prune --yes data --copy node2");
     assertThat(engine.volumes().list().join()).isEmpty();
     engine.fillDisk(false);
     assertThat(it.running("db").file("/data/rows")).hasContent("5000");
+
+    engine.data().orElseThrow().create("data", new TreeMap<>());
+    it.repair("use the leftover copy of data on node2", "y", "data");
+    assertThat(it.skep("volume ls --format {{.Home}}")).contains("node2");
   }
 
   private static void oldCopies(Repaired it) throws IOException {

@@ -89,8 +89,8 @@ class TranscriptsTest {
               Map.entry("swarm unlock-key", "--rotate"),
               Map.entry("swarm update", "--task-history-limit 3"),
               Map.entry("volume create", "--scratch cache"),
-              Map.entry("volume home", "pgdata m1"),
-              Map.entry("volume prune", "--yes"),
+              Map.entry("volume home", "--confirm pgdata pgdata m1"),
+              Map.entry("volume prune", "--yes pgdata"),
               Map.entry("volume rm", "--confirm pgdata pgdata"),
               Map.entry("volume update", "--label-add backup=daily pgdata")));
 

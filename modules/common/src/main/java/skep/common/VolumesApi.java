@@ -1,5 +1,6 @@
 package skep.common;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,17 @@ public final class VolumesApi {
 
   public static ApiWrite<String> update(String name, VolumeUpdate update) {
     return CallPath.of("skep", "volumes", name, "update").post(update);
+  }
+
+  /// Has the daemon of a node without a leader stop the tasks of these volumes. The response comes
+  /// when they have stopped.
+  public static ApiWrite<String> raiseFence(String nodeId, Collection<String> volumes) {
+    return CallPath.of("skep", "fence", nodeId).with("volumes", String.join(",", volumes)).post("");
+  }
+
+  /// Has that daemon start those tasks again.
+  public static ApiWrite<String> liftFence(String nodeId, Collection<String> volumes) {
+    return CallPath.of("skep", "fence", nodeId).with("volumes", String.join(",", volumes)).delete();
   }
 
   public static ApiWrite<String> chooseHome(String name, HomeChoice choice) {

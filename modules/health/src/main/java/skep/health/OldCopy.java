@@ -99,7 +99,7 @@ public record OldCopy(
   }
 
   /// @param nodeState as in [CopyInfo]
-  static boolean isConnected(String nodeState) {
+  public static boolean isConnected(String nodeState) {
     return List.of(CopyInfo.READY, "drained", "paused").contains(nodeState);
   }
 

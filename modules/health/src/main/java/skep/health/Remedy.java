@@ -26,7 +26,7 @@ public record Remedy(
   public enum Consent {
     /// The command asks its own question, or changes nothing.
     ASKS,
-    /// The command does not ask, so an interface that runs it asks for confirmation.
+    /// The command may not ask, so an interface that runs it asks for confirmation.
     CONFIRM,
     /// An interface that runs the command asks for the name of the problem's object.
     TYPE_NAME,

@@ -327,7 +327,7 @@ record VolumeRemedies(
   }
 
   /// Describes the loss of a promotion or a restore. A home that is down may only be partitioned
-  /// from the swarm, and skep cannot stop its services.
+  /// from the swarm, and skep can stop its services only if the operator has a login to it.
   private String loss() {
     boolean mayRun =
         volume.copies(CopyRole.HOME).stream()

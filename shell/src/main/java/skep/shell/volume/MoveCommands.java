@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import skep.common.ApiWrite;
 import skep.common.Exit;
 import skep.common.MovesApi;
 import skep.common.UserError;
@@ -14,6 +15,7 @@ import skep.health.DivergedText;
 import skep.health.StandbyText;
 import skep.model.ModelJson;
 import skep.model.VolumeMove;
+import skep.project.volume.HomeFence;
 import skep.project.volume.MoveWait;
 import skep.project.volume.VolumeClient;
 import skep.protocol.VolumeChanges.InstallOrder;
@@ -112,13 +114,29 @@ final class MoveCommands {
       return goBack(context, arguments, volume);
     }
     var order = new MoveOrder("", arguments.text("--from"), List.of());
-    if (StandbyText.runningMove(volume).isEmpty()) {
-      // A refusal comes before the question.
-      var plan = context.get(MovesApi.planPromotion(volume.name(), order));
-      warnOfLoss(context, volume, plan);
-      Confirmation.severe(context, arguments, "volume", volume.name());
+    var promotion = MovesApi.promote(volume.name(), order);
+    if (StandbyText.runningMove(volume).isPresent()) {
+      return finish(context, arguments, context.send(promotion));
     }
-    return finish(context, arguments, context.send(MovesApi.promote(volume.name(), order)));
+    // A refusal comes before the question.
+    var plan = context.get(MovesApi.planPromotion(volume.name(), order));
+    warnOfLoss(context, volume, plan);
+    var fence =
+        new HomeFence(
+            context, plan.volumes().keySet(), (_, home) -> home.nodeId().equals(plan.sourceId()));
+    return confirmAndSwitch(context, arguments, volume, fence, promotion);
+  }
+
+  private static Exit confirmAndSwitch(
+      CommandContext context,
+      Arguments arguments,
+      VolumeInfo volume,
+      HomeFence fence,
+      ApiWrite<VolumeMove> request) {
+    fence.announce();
+    Confirmation.severe(context, arguments, "volume", volume.name());
+    var begun = fence.send(request);
+    return fence.await(() -> finish(context, arguments, begun));
   }
 
   private static void warnOfLoss(CommandContext context, VolumeInfo volume, VolumeMove plan) {
@@ -145,10 +163,7 @@ final class MoveCommands {
     new VolumeClient(context).warnOfBetterRemedy(volume, "skep volume promote ");
     if (volume.state() != VolumeInfo.VolumeState.MISSING) {
       context.warn(
-          ("If %1$s is only cut off, it may still be running the services and accepting writes."
-                  + " Turn it off first if you can.\nWhen %1$s returns, its containers are stopped"
-                  + " and its data is kept as a diverged copy.")
-              .formatted(plan.sourceName()));
+          "When %s returns, its data is kept as a diverged copy.".formatted(plan.sourceName()));
     }
   }
 
@@ -177,8 +192,8 @@ final class MoveCommands {
                 copy.nodeName(),
                 instant(copy.asOf().orElse(copy.updatedAt()), context.pacer().now())));
     MigrationWarnings.print(context, volume.services(), copy.asOf().orElse(copy.updatedAt()));
-    Confirmation.severe(context, arguments, "volume", volume.name());
-    return finish(context, arguments, context.send(install));
+    return confirmAndSwitch(
+        context, arguments, volume, HomeFence.ofInstall(context, copy.volumes()), install);
   }
 
   private static void check(Arguments arguments) {

@@ -13,11 +13,13 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.VolumesApi;
 import skep.health.BackupText;
+import skep.health.OldCopy;
 import skep.health.SafeText;
 import skep.health.StandbyText;
 import skep.health.VolumeText;
 import skep.model.ModelJson;
 import skep.model.Volume;
+import skep.project.volume.HomeFence;
 import skep.project.volume.VolumeClient;
 import skep.protocol.VolumeChanges.HomeChoice;
 import skep.protocol.VolumeChanges.VolumeCreation;
@@ -67,7 +69,7 @@ public final class VolumeCommands {
                 flag(
                     "--empty", "", "Start without the data on a node that has no copy; asks first"),
                 value("--service", "string", "Whose home changes, if the volume has several"),
-                Confirmation.YES)
+                flag("--yes", "-y", "Do not ask, unless a home with data is left").situational())
             .examples("skep volume home pgdata n2", "skep volume home pgdata n3 --empty")
             .dryRun()
             .changesProject()
@@ -283,10 +285,18 @@ public final class VolumeCommands {
             name, new HomeChoice(node.id(), arguments.text("--service"), mayBeEmpty));
     boolean isInUse =
         volume.problem().isEmpty() && copy.filter(own -> own.role() == CopyRole.HOME).isPresent();
-    if (mayBeEmpty || (hasEmptyCopy && !isInUse)) {
+    boolean startsEmpty = mayBeEmpty || (hasEmptyCopy && !isInUse);
+    var left = new ArrayList<>(volume.copies(CopyRole.HOME));
+    // A node that is away may have written since its last report.
+    left.removeIf(home ->
+        home.nodeId().equals(node.id())
+            || (!home.exists() && OldCopy.isConnected(home.nodeState())));
+    if (startsEmpty || !left.isEmpty()) {
       // A refusal comes before the question.
       context.send(choice.dryRun());
-      var now = context.pacer().now();
+    }
+    var now = context.pacer().now();
+    if (startsEmpty) {
       var others = new ArrayList<String>();
       volume.copies().forEach(each -> others.add(VolumeText.copy(each, now)));
       volume
@@ -301,11 +311,35 @@ public final class VolumeCommands {
           "Volume %s starts EMPTY on %s.".formatted(name, node.name())
               + (others.isEmpty() ? "" : " Other copies are set aside, not deleted:"));
       others.forEach(each -> context.warn("    " + each));
+    }
+    for (var home : left) {
+      context.warn(
+          "LOST: the writes that only its home has (%s). That data is set aside.\nWhile %s is up, `skep volume mv %s %s` takes the data along."
+              .formatted(VolumeText.copy(home, now), home.node(), name, node.name()));
+    }
+    var service = arguments.text("--service");
+    var fence =
+        new HomeFence(
+            context,
+            List.of(name),
+            (known, home) -> !home.nodeId().equals(node.id()) && isGivenUp(known, home, service));
+    if (!left.isEmpty()) {
+      fence.announce();
+      Confirmation.byName(context, arguments, "volume", name);
+    } else if (startsEmpty) {
       Confirmation.severe(context, arguments, "volume", name);
     }
-    context.send(choice);
+    fence.send(choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
     client.reportOldCopies(List.of(name));
     return Exit.OK;
+  }
+
+  /// Returns whether no task stays at a home that `volume home` leaves. With several homes, or with
+  /// `--service`, the other services keep their home, and must keep running there.
+  private static boolean isGivenUp(VolumeInfo volume, CopyInfo home, String service) {
+    return (service.isEmpty() && volume.copies(CopyRole.HOME).size() == 1)
+        || home.tasks().stream()
+            .allMatch(task -> task.replaceFirst("\\.\\d+$", "").equals(service));
   }
 }

@@ -29,6 +29,7 @@ import skep.health.VolumeText;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.project.volume.BackupClient;
+import skep.project.volume.HomeFence;
 import skep.project.volume.RepositoryClient;
 import skep.project.volume.VolumeClient;
 import skep.protocol.TransferRequest;
@@ -140,6 +141,7 @@ final class VolumeRestore {
     SortedMap<String, String> sources;
     String copy;
     Optional<Instant> takenAt;
+    HomeFence fence;
     try (var raw = open(context, file)) {
       var in = decompressed(raw);
       var manifest = VolumeArchive.peek(in);
@@ -150,7 +152,7 @@ final class VolumeRestore {
       client.stored();
       node = target(new TreeMap<>(), false);
       takenAt = manifest.map(it -> it.takenAt());
-      confirm(node, sources, takenAt.map(this::time), takenAt);
+      fence = confirm(node, sources, takenAt.map(this::time), takenAt);
       var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
       try (var stream = context.api().transfer(request)) {
         stream.writeText(ModelJson.write(RestoreSpec.of("", sources)));
@@ -161,7 +163,7 @@ final class VolumeRestore {
       throw BackupClient.failed(
           "cannot restore " + (file.equals("-") ? "stdin" : file), e, UNCHANGED);
     }
-    return RepositoryClient.install(context, node, sources, copy, takenAt);
+    return RepositoryClient.install(context, node, sources, copy, takenAt, fence);
   }
 
   private static InputStream open(CommandContext context, String file) throws IOException {
@@ -200,7 +202,7 @@ final class VolumeRestore {
     }
     var sources = sources(snapshot.volumes());
     var takenAt = Optional.of(snapshot.takenAt());
-    confirm(node, sources, Optional.of(describe(snapshot, node, options)), takenAt);
+    var fence = confirm(node, sources, Optional.of(describe(snapshot, node, options)), takenAt);
     String copy;
     try {
       load.ifPresent(it ->
@@ -209,7 +211,7 @@ final class VolumeRestore {
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
     }
-    return RepositoryClient.install(context, node, sources, copy, takenAt);
+    return RepositoryClient.install(context, node, sources, copy, takenAt, fence);
   }
 
   private Exit dump(SortedMap<String, String> options) {
@@ -299,7 +301,7 @@ final class VolumeRestore {
   }
 
   /// Says what the restore replaces, and asks for confirmation unless it replaces nothing.
-  private void confirm(
+  private HomeFence confirm(
       Node node,
       SortedMap<String, String> sources,
       Optional<String> origin,
@@ -341,9 +343,12 @@ final class VolumeRestore {
     }
     var users = replaced.stream().flatMap(each -> each.services().stream()).toList();
     takenAt.ifPresent(at -> MigrationWarnings.print(context, users, at));
+    var fence = HomeFence.ofInstall(context, sources.keySet());
     if (!replaced.isEmpty()) {
+      fence.announce();
       Confirmation.severe(context, arguments, "volume", volume);
     }
+    return fence;
   }
 
   private static Instant copiedAt(VolumeInfo volume) {

@@ -377,7 +377,7 @@ final class TwoSidesTest extends NodesTest {
         () ->
             state("m2").nodes().values().stream()
                 .allMatch(it -> isIn("m2", it.id(), NodeState.DOWN) || isOnOtherSide(it)));
-    skep("m2", "volume home --empty --yes data " + choice);
+    skep("m2", "volume home --empty --confirm data data  " + choice);
     await("the other side has data", () -> running("m2") == 1 && generation(home) > 1);
   }
 

@@ -73,8 +73,8 @@ final class DivergedDataTest {
         .contains("skep volume backup --copy node4 stays", "skep volume prune --diverged stays");
     skep("volume mv returns node4").exits(0);
     assertThat(skep("volume prune --yes").exits(0).err())
-        .contains("stays on node4: diverged", "returns on node4: diverged");
-    skep("volume prune --yes stays returns").exits(0).prints("nothing to delete\n");
+        .contains("diverged copy of stays on node4", "diverged copy of returns on node4");
+    assertThat(skep("volume prune --yes stays returns").exits(0).out()).doesNotContain("node4");
     skep("volume prune --yes --diverged").exits(2);
     skep("volume backup --copy node4 returns -").exits(3);
 
@@ -251,7 +251,7 @@ final class DivergedDataTest {
           hosts.skep("volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' orders").out();
       hosts.skep("volume promote --yes orders --copy " + replaced.strip()).exits(0);
       awaitCopied(hosts);
-      hosts.skep("volume home --yes orders node1").exits(0);
+      hosts.skep("volume home --confirm orders orders node1").exits(0);
       awaitCopied(hosts);
     }
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,12 +43,68 @@ final class OldCopiesTest {
         .contains("has no writes that its home lacks");
     Files.writeString(rows(), "second");
 
-    type("Use", " --yes");
+    type("Use", " --confirm orders");
     awaitList("node1 set-aside true");
     awaitRows("first");
     assertThat(saved()).contains("second");
     type("Delete", " --yes");
     awaitList("");
+  }
+
+  @Test
+  void leaving_a_home_with_data_needs_the_name_and_the_advised_move_loses_nothing()
+      throws IOException {
+    swarm.skep("volume mv orders node1").exits(0);
+    Files.writeString(rows(), "second");
+
+    for (var flags : List.of("", " --yes", " --confirm other")) {
+      swarm.skep("volume home orders node2" + flags).exits(9);
+    }
+    swarm.skep("volume home orders node2", "y").exits(9);
+    assertThat(swarm.skep("volume home --empty --yes orders node3").exits(9).err())
+        .contains("--confirm orders");
+    assertThat(swarm.skep("volume home orders node2").err())
+        .contains(
+            "LOST: the writes", "node1: home", "`skep volume mv orders node2`", "--confirm orders");
+    swarm.skep("volume home orders node1").exits(0);
+
+    swarm.skep("volume mv orders node2").exits(0);
+    awaitRows("second");
+  }
+
+  @Test
+  void without_a_name_only_redundant_copies_are_pruned() throws IOException {
+    swarm.skep("volume mv orders node1").exits(0);
+    Files.writeString(rows(), "second");
+    swarm.skep("volume mv orders node3").exits(0);
+    awaitList("node1 set-aside false\nnode2 set-aside false");
+    assertThat(swarm.skep("volume prune -f").exits(0).out()).contains("on node1", "on node2");
+
+    var archive = directory.resolve("orders.tar");
+    swarm.skep("volume backup orders " + archive).exits(0);
+    swarm.skep("volume restore --yes orders " + archive).exits(0);
+    swarm.skep("volume home --empty --confirm orders orders node1").exits(0);
+    awaitList("node3 set-aside true\nnode3 set-aside true");
+    var pruned = swarm.skep("volume prune -f").exits(0).prints("nothing to delete\n");
+
+    assertThat(pruned.err().lines()).hasSize(2).allMatch(line -> line.startsWith("kept, because"));
+    pruned
+        .err()
+        .lines()
+        .forEach(line -> swarm.skep(line.replaceAll(".*`skep (.*)`.*", "$1 --yes")).exits(0));
+    awaitList("");
+  }
+
+  @Test
+  void the_newer_data_is_not_redundant_while_the_chosen_home_has_its_old_record()
+      throws IOException {
+    swarm.skep("volume mv orders node1").exits(0);
+    Files.writeString(rows(), "second");
+    swarm.killHost(2);
+
+    swarm.skep("volume home --confirm orders orders node2").exits(0);
+
+    assertThat(list("{{.Node}} {{.MayHoldOnlyWrites}}")).isEqualTo("node1 true");
   }
 
   @Test

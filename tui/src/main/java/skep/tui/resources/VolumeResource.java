@@ -175,14 +175,14 @@ public final class VolumeResource implements Resource {
     return plain("back up " + name, effects, List.of("volume backup " + words)).watched();
   }
 
+  /// The command says what is lost, and asks for the name.
   private static ProposedAction chooseHome(Selection chosen) {
     require(!chosen.typed().isEmpty(), "type the name of a node; Tab completes it");
     var name = chosen.list();
-    return new ProposedAction(
+    return plain(
         "make %s the home of %s".formatted(chosen.typed(), name),
         effects(chosen, "tasks continue from its copy; the others are set aside", _ -> true),
-        List.of("volume home %s %s".formatted(quoted(name), node(chosen))),
-        name);
+        List.of("volume home %s %s".formatted(quoted(name), node(chosen))));
   }
 
   /// The command says what is lost, and asks for the name.

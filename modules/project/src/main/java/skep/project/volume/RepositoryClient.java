@@ -55,7 +55,8 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     } catch (IOException e) {
       throw failed(snapshot, e);
     }
-    install(context, node, spec.sources(), copy, Optional.of(snapshot.takenAt()));
+    var fence = HomeFence.ofInstall(context, spec.sources().keySet());
+    install(context, node, spec.sources(), copy, Optional.of(snapshot.takenAt()), fence);
   }
 
   /// Lets the node write a single file that has no data.
@@ -93,19 +94,21 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
       Node node,
       SortedMap<String, String> sources,
       String copy,
-      Optional<Instant> takenAt) {
+      Optional<Instant> takenAt,
+      HomeFence fence) {
 
     var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
     VolumeMove begun;
     try {
-      begun = context.send(MovesApi.install(order, takenAt));
-    } catch (ApiException e) {
-      if (Exit.of(e) != Exit.TIMED_OUT) {
+      begun = fence.send(MovesApi.install(order, takenAt));
+    } catch (ApiException | UserError e) {
+      if ((e instanceof ApiException refusal && Exit.of(refusal) != Exit.TIMED_OUT)
+          || (e instanceof UserError error && error.exit() == Exit.FAILED)) {
         discard(context, node, copy);
       }
       throw e;
     }
-    var move = new MoveWait(context).follow(begun);
+    var move = fence.await(() -> new MoveWait(context).follow(begun));
     context.line("restored %s on %s".formatted(move.name(), node.name()));
     new VolumeClient(context).reportOldCopies(move.volumes().keySet());
     return Exit.OK;

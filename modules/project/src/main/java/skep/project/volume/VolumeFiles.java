@@ -144,7 +144,8 @@ public record VolumeFiles(ProjectContext context, String volume) {
     } catch (IOException e) {
       throw BackupClient.failed("cannot send " + directory, e, "its volume is unchanged");
     }
-    RepositoryClient.install(context, node, sources, copy, Optional.empty());
+    var fence = HomeFence.ofInstall(context, sources.keySet());
+    RepositoryClient.install(context, node, sources, copy, Optional.empty(), fence);
   }
 
   /// Without the variable, macOS adds a file with the attributes of each file.
