@@ -51,10 +51,6 @@ final class ComposeRun {
             UpFlags.KEEP_DATA,
             UpFlags.START_EMPTY,
             UpFlags.EMPTY_VOLUME,
-            UpFlags.CHANGE_VALUE,
-            UpFlags.KEEP_VALUE,
-            UpFlags.USE_FILE,
-            UpFlags.USE_STORED,
             ServiceRun.ENTRYPOINT,
             many("--env-from-file", "Set environment variables from a file"),
             many("--label", "-l", "Set a label of the container"),
@@ -80,6 +76,7 @@ final class ComposeRun {
     return Command.of("compose run", "Run a command in a new container of a service in the files")
         .takes(new Positionals("SERVICE [COMMAND] [ARG...]", 1, Integer.MAX_VALUE, true))
         .flags(flags)
+        .flags(UpFlags.VALUES)
         .examples("skep compose run --rm web ./manage.py migrate")
         .deploysProject()
         .secrets("--env")

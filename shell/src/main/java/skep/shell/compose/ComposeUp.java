@@ -24,6 +24,7 @@ import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.project.UpCommand;
+import skep.shell.project.UpFlags;
 import skep.shell.stack.WaitGoal;
 
 /// `skep compose up`.
@@ -119,6 +120,7 @@ final class ComposeUp {
     return Command.of("compose scale", "Deploy services with these numbers of replicas")
         .takes(Positionals.some("SERVICE=REPLICAS [SERVICE=REPLICAS...]"))
         .flags(flag("--no-deps", "", "Do not start the dependencies"))
+        .flags(UpFlags.VALUES)
         .examples("skep compose scale worker=3")
         .deploysProject()
         .runs((context, arguments) -> {

@@ -69,12 +69,7 @@ public final class UpCommand {
                 "--yes",
                 "-y",
                 "Do not ask about the directory, the files or the commits to deploy; answers no question about a value or data"))
-        .group(
-            "Options that answer questions about values",
-            UpFlags.CHANGE_VALUE,
-            UpFlags.KEEP_VALUE,
-            UpFlags.USE_FILE,
-            UpFlags.USE_STORED)
+        .group("Options that answer questions about values", UpFlags.VALUES.toArray(Option[]::new))
         .group(
             "Options for previews and renames",
             Option.value(

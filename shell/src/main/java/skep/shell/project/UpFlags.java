@@ -65,19 +65,22 @@ public record UpFlags(
       Option.many(
           "--empty-volume",
           "Start this volume empty, although its repository has a backup of it or cannot be read");
-  public static final Option KEEP_VALUE =
+  static final Option KEEP_VALUE =
       Option.many("--keep-value", "Keep the swarm's value of this variable where `up` would ask");
-  public static final Option CHANGE_VALUE =
+  static final Option CHANGE_VALUE =
       Option.many(
           "--change-value", "Give this variable the value that this run has for it, or none");
-  public static final Option USE_FILE =
+  static final Option USE_FILE =
       Option.many(
           "--use-file",
           "Give this secret or config its file's data, although a command or another checkout has set other data");
-  public static final Option USE_STORED =
+  static final Option USE_STORED =
       Option.many(
           "--use-stored",
           "Keep the swarm's data of this secret or config, although its file has other data");
+
+  /// The flags that answer questions about values, for each command that plans a deployment.
+  public static final List<Option> VALUES = List.of(CHANGE_VALUE, KEEP_VALUE, USE_FILE, USE_STORED);
 
   public static final Option IN_PLACE =
       Option.flag(

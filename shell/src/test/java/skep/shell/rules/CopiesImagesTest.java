@@ -333,4 +333,20 @@ final class CopiesImagesTest {
             "warning: the image of shop-staging_web was built with another value of API than this project has");
     assertThat(run.out() + run.err()).doesNotContain("secret.test", "api.test", "FIXED");
   }
+
+  @Test
+  void a_build_does_not_lose_an_argument_by_omission() throws IOException {
+    Files.writeString(directory.resolve(".env"), "API=production.test\n");
+    root("up").exits(0);
+    Files.delete(directory.resolve(".env"));
+
+    root("up --no-build").exits(0);
+    assertThat(root("up --yes").exits(9).err()).contains("built with API", "--change-value API");
+    variables.put("API", "production.test");
+    root("up").exits(0);
+    variables.clear();
+    root("up").exits(9);
+    root("up --change-value API").exits(0);
+    root("up").exits(0);
+  }
 }

@@ -162,6 +162,7 @@ final class KeptValuesTest {
             "--change-value DEBUG --change-value URL",
             "nothing was changed");
     in("ann", "up", "").exits(9);
+    in("ann", "compose scale web=1").exits(9);
     in("ann", "up --keep-value URL --change-value URL").exits(2);
     assertThat(in("ann", "up --dry-run").exits(0).err()).contains("would ask");
     assertThat(value("DEBUG")).isEqualTo("2");
@@ -169,7 +170,7 @@ final class KeptValuesTest {
     in("ann", "up", "drop", "keep").exits(0);
     assertThat(value("DEBUG") + value("URL")).isEqualTo("0s3cr3t");
     in("ann", "up").exits(0);
-    in("ann", "up --change-value URL").exits(0);
+    in("ann", "compose scale web=1 --change-value URL").exits(0);
     assertThat(value("URL")).isEqualTo("none");
   }
 
@@ -211,6 +212,18 @@ final class KeptValuesTest {
     in("bob", "up").exits(9);
     in("bob", "up --change-value KEY").exits(0);
     assertThat(value("KEY")).isEqualTo("s3cr3t");
+  }
+
+  @Test
+  void the_plugin_follows_compose_but_protects_stored_variables() {
+    var plugin = "SKEP_PLUGIN_ENGINE=unix:///run/docker.sock ";
+    swarm.shareFiles(1);
+    in("ann", plugin + "DEBUG=1 compose up -d").exits(0);
+    in("ann", plugin + "compose up -d").exits(0);
+    swarm.await("the default", () -> value("DEBUG").equals("0"));
+
+    in("ann", "env set DEBUG=stored").exits(0);
+    in("ann", plugin + "DEBUG=1 compose up -d").exits(9);
   }
 
   @Test

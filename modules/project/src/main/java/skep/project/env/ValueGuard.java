@@ -129,7 +129,7 @@ public final class ValueGuard {
         ask(
             key,
             "the running release took %s from the environment, and it is not set now"
-                .formatted(key),
+                .formatted(literal(key)),
             "drop");
       } else {
         kept.put(key, Optional.of(old));
@@ -155,8 +155,8 @@ public final class ValueGuard {
     }
   }
 
-  private static String literal(String file) {
-    return SafeText.line(file).replace("%", "%%");
+  private static String literal(String text) {
+    return SafeText.line(text).replace("%", "%%");
   }
 
   /// Whether this run lacks the source from which the running release has a value. A line that a
