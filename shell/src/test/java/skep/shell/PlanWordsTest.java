@@ -56,7 +56,7 @@ final class PlanWordsTest {
 
   private String up(String file, String flags) throws IOException {
     Files.writeString(directory.resolve("compose.yaml"), file);
-    return skep("up --project-directory " + directory + " " + flags);
+    return skep("up --yes --project-directory " + directory + " " + flags);
   }
 
   /// Returns a plan's detail lines for one service, except those about its restart.

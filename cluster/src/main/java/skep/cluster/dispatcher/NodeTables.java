@@ -11,6 +11,7 @@ import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
+import skep.core.volumes.VolumeFacts;
 import skep.model.Cluster;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.IngressConfig;
@@ -93,8 +94,12 @@ final class NodeTables {
     release();
   }
 
-  /// `task` as its node should see it now.
+  /// `task` as its node should see it now. A task whose volume has got another home stops at once,
+  /// because its writes would be lost, and because its node would start it again if it is fenced.
   Task shown(Task task) {
+    if (!task.isLive() && new VolumeFacts(store.state()).hasLostHome(task)) {
+      return task;
+    }
     var shown =
         gate.shown(
             task,

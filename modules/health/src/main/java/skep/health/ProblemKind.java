@@ -8,7 +8,7 @@ import skep.health.Problem.Subject;
 public enum ProblemKind {
   SERVICE_FAILING(Subject.SERVICE, Impact.OTHER),
   /// Tasks find no node, or wait for data or for another service.
-  SERVICE_PENDING(Subject.SERVICE, Impact.OUTAGE),
+  SERVICE_PENDING(Subject.SERVICE, Impact.MISSING_TASKS),
   UPDATE_PAUSED(Subject.SERVICE, Impact.OTHER),
   /// A deployment waits for the service, and makes no progress.
   DEPLOYMENT_STALLED(Subject.SERVICE, Impact.OTHER),
@@ -18,11 +18,11 @@ public enum ProblemKind {
   RUNS_SKIPPED(Subject.SERVICE, Impact.OTHER),
   /// Another tool, such as Docker Compose, has a container for a service that runs in place.
   FOREIGN_CONTAINER(Subject.SERVICE, Impact.OTHER),
-  NODE_DOWN(Subject.NODE, Impact.OUTAGE),
+  NODE_DOWN(Subject.NODE, Impact.MISSING_TASKS),
   /// The node is not ready, and does not count as down yet.
   NODE_SILENT(Subject.NODE, Impact.OTHER),
   /// The node is connected, but its Docker Engine hangs or is very slow.
-  ENGINE_SILENT(Subject.NODE, Impact.OUTAGE),
+  ENGINE_SILENT(Subject.NODE, Impact.MISSING_TASKS),
   /// A promotion or demotion cannot finish.
   ROLE_CHANGE_STUCK(Subject.NODE, Impact.OTHER),
   /// The node was a manager before a recovery or restore, and cannot become one again by itself.
@@ -60,7 +60,7 @@ public enum ProblemKind {
   /// Published ports are encrypted, and the node cannot take part.
   TUNNEL_MISSING(Subject.NETWORK, Impact.OTHER),
   /// The data is missing, or its home is undecided.
-  VOLUME_UNAVAILABLE(Subject.VOLUME, Impact.OUTAGE),
+  VOLUME_UNAVAILABLE(Subject.VOLUME, Impact.MISSING_TASKS),
   /// The standby copy fails or is late, or a copy is left over.
   VOLUME_COPY(Subject.VOLUME, Impact.OTHER),
   VOLUME_DIVERGED(Subject.VOLUME, Impact.OTHER),
@@ -99,6 +99,9 @@ public enum ProblemKind {
   public enum Impact {
     /// A fault of the swarm keeps them from working, however good their release is.
     OUTAGE,
+    /// A fault of the swarm costs them tasks. They keep working while another replica, or the rest
+    /// of their cluster, runs.
+    MISSING_TASKS,
     /// They keep working, or the fault is their own, which a release's verdict judges.
     OTHER
   }

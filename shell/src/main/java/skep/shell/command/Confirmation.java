@@ -101,7 +101,9 @@ public final class Confirmation {
         arguments.parsed(ORIGIN.name(), name -> name),
         arguments.isOn(DryRunFlag.NAME),
         arguments.isOn("--yes") || arguments.untracked().isOn("--use-directory"),
-        (namesProject && context.listener().hasNamedSwarm()) || context.isDockerPlugin(),
+        (namesProject && context.listener().hasNamedSwarm())
+            || arguments.untracked().isOn("--restore")
+            || context.isDockerPlugin(),
         arguments.isOn("--volumes"),
         arguments.command().option("--project-name").isPresent());
   }

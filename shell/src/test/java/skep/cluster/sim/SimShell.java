@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.Map;
 import skep.base.text.ShellWords;
 import skep.common.Api;
+import skep.common.HostLogin;
 import skep.common.Pacer;
 import skep.shell.Commands;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandContext.NodeEntry;
+import skep.shell.command.CommandResult;
 import skep.shell.command.CommandTable;
+import skep.shell.command.ContextListener;
 import skep.shell.dispatch.Shell;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
@@ -41,9 +44,28 @@ final class SimShell {
 
   static int run(
       Api api, Pacer pacer, UserCommand command, PrintStream out, Console.Keyboard keyboard) {
-    var environment = Map.of("PWD", command.release.directory().toString(), "HOME", "/nowhere");
+    // Each release has a directory outside git, so the users name their swarm and their project.
+    var directory = command.release.directory().toString();
+    var environment = Map.of("PWD", directory, "HOME", "/nowhere", "COMPOSE_PROJECT_NAME", "shop");
+    var named =
+        new ContextListener() {
+          @Override
+          public boolean hasNamedSwarm() {
+            return true;
+          }
+        };
     var console = new Console(out, out, false, environment, keyboard);
-    var context = new CommandContext(console, api, pacer, () -> {}, NO_NODE, () -> "1.2.3");
+    var context =
+        new CommandContext(
+            console,
+            api,
+            pacer,
+            () -> {},
+            NO_NODE,
+            () -> "1.2.3",
+            named,
+            new CommandResult(),
+            (_, _) -> HostLogin.NONE);
     return new Shell(TABLE, context, ShortNames.resolver(ProjectFinder.LOCAL))
         .run(ShellWords.split(command.line));
   }

@@ -316,7 +316,7 @@ final class UserRun {
     if (draw < 51) {
       return new Typed(Kind.ENV_SET, last, "env set --timeout 4m LEVEL=" + issued);
     } else if (draw < 59) {
-      var to = random.nextInt(4) == 0 ? " --to " + (1 + random.nextInt(4)) : "";
+      var to = random.nextInt(4) == 0 ? " --yes --to " + (1 + random.nextInt(4)) : "";
       return new Typed(Kind.STACK_ROLLBACK, last, "rollback --timeout 4m" + to);
     } else if (draw == SECRET_UPDATE && project.hasRoute()) {
       var line =

@@ -56,7 +56,7 @@ final class DisasterRoadsTest {
   }
 
   private void deployAndBackUp(VirtualSwarm swarm) throws IOException {
-    skep(swarm, "up").exits(0);
+    skep(swarm, "up --empty-volume shop_data").exits(0);
     Files.writeString(swarm.container("shop_db").file("/data/rows"), "5000");
     skep(swarm, "backup").exits(0);
   }

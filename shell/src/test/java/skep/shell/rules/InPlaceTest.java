@@ -141,7 +141,7 @@ final class InPlaceTest {
 
     shop.write("db/rows", "5000").write("db/wiki/.git/HEAD", "main");
     var moved = new ComposeDirectory(Files.move(shop.path(), directory.resolve("moved")));
-    assertThat(in(moved, "up -p shop").exits(4).err()).contains("--use-directory");
+    assertThat(in(moved, "up -p shop --yes").exits(4).err()).contains("--use-directory");
     in(moved, "up -p shop --use-directory").exits(0);
     assertThat(swarm.container("shop_db").file("/data/rows")).hasContent("5000");
 

@@ -238,6 +238,51 @@ final class KeptValuesTest {
   }
 
   @Test
+  void a_secret_that_the_pipeline_lacks_is_no_empty_value() throws IOException {
+    var ci = deployer();
+    ann.write(".env", "KEY=s3cr3t\nURL=kept\n");
+    in("ann", "up --env-file .env").exits(0);
+    in("ann", "KEY= up").exits(9);
+    checkouts.cloneTo("one").write(".env", "KEY=s3cr3t\nURL=kept\n");
+    checkouts.skep(swarm, ci, "one", "up").exits(0);
+
+    checkouts.cloneTo("two").write(".env", "KEY=\nURL=kept\n");
+    assertThat(checkouts.skep(swarm, ci, "two", "up").exits(9).err())
+        .contains("empty value for KEY");
+    checkouts.cloneTo("three").write(".env", "\n");
+    checkouts.skep(swarm, ci, "three", "up").exits(0);
+    assertThat(value("KEY")).isEqualTo("s3cr3t");
+
+    checkouts.cloneTo("four").write(".env", "KEY=s3cr3t\nDEBUG=1\n");
+    checkouts.skep(swarm, ci, "four", "up").exits(0);
+    assertThat(value("DEBUG") + value("URL")).isEqualTo("1none");
+  }
+
+  @Test
+  void a_mounted_file_is_not_lost_to_another_checkout() throws IOException {
+    ann.write("conf/site", "public");
+    useCompose(
+        "services: {web: {<<: *base, volumes: ['./conf:/conf:ro', './app.key:/app.key:ro']}}");
+    ann.write("conf/own.key", "s3cr3t").write("app.key", "s3cr3t");
+    in("ann", "up").exits(0);
+    var bob = checkouts.cloneTo("bob").write("conf/swap.key", "junk").write("app.key", "example");
+
+    assertThat(in("bob", "up --yes").exits(9).err()).contains("`skep up --send ./app.key`");
+    in("bob", "compose restart web").exits(9);
+    Files.delete(bob.path().resolve("app.key"));
+    in("bob", "up").exits(0);
+    assertThat(swarm.container("shop_web").file("/conf/own.key")).hasContent("s3cr3t");
+
+    ann.write("app.key", "second").write("conf/own.key", "second");
+    in("ann", "up").exits(0);
+    bob.write("conf/own.key", "example");
+    in("bob", "up").exits(9);
+    in("bob", "up --send ./conf/own.key").exits(0);
+    assertThat(swarm.container("shop_web").file("/conf/own.key")).hasContent("example");
+    assertThat(swarm.container("shop_web").file("/app.key")).hasContent("second");
+  }
+
+  @Test
   void a_kept_value_has_only_the_rights_of_its_deployer() throws IOException {
     useCompose("services: {web: {<<: *base, environment: {P: '${P:-false}'}}}");
     checkouts.cloneTo("ci").write(".env", "P=true\n");
@@ -260,7 +305,7 @@ final class KeptValuesTest {
     assertThat(in("bob", "up --yes").exits(9).err()).contains("--use-file shop_master");
     in("bob", "up --use-stored master").exits(0);
     in("bob", "up", "n").exits(0);
-    assertThat(in("bob", "restart web").exits(0).err()).contains("another checkout");
+    assertThat(in("bob", "compose restart web").exits(0).err()).contains("another checkout");
     assertThat(swarm.container("shop_web").secret("master")).isEqualTo("s3cr3t");
 
     ann.write("master.key", "second");

@@ -30,7 +30,7 @@ final class PlanBench implements AutoCloseable {
       """
       #!/bin/sh
       case "$1 $2" in
-        "image inspect") echo sha256:unknown ;;
+        "image inspect") cat "${0%/*}/inspected" 2>/dev/null || echo sha256:unknown ;;
         save*)
           if [ -f "${0%/*}/while-building" ]; then . "${0%/*}/while-building"; fi
           cat "${0%/*}/built.tar" ;;

@@ -62,7 +62,8 @@ final class ReleasedProjectsTest {
           .isEqualTo(release.level() < FIRST_LEVEL_WITH_ADDRESS_FAMILIES);
       assertThat(swarm.skep("service ls").out()).contains("0.0.0.0:8080");
       assertThat(swarm.skep(project.line("up --dry-run")).exits(0).out())
-          .contains("shop is up to date");
+          .as("the paused node runs no task")
+          .contains("shop is unchanged");
     }
   }
 

@@ -56,7 +56,7 @@ final class DeployerBackupsTest {
       POST /skep/stacks/{id}/rollback      | yes                     | stack rollback -d --to 1 shop
       POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop -f plain.yaml
       POST /skep/stacks/{id}               | would end them          | up --no-wait -p shop --no-backups
-      POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop
+      POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop -f compose.yaml
       POST /skep/stacks/{id}/access        | yes                     | /skep/stacks/shop/access {}
       POST /skep/volumes/{id}/update       | without its backup      | volume update --label-add skep.scratch=true shop_data
       POST /skep/volumes/{id}/update       | may set label           | volume update --label-add skep.backup.repo=/tmp/b --label-add skep.backup.password-secret=restic shop_data
@@ -84,7 +84,7 @@ final class DeployerBackupsTest {
       DELETE /services/{id}                | yes                     | service rm shop_db
       POST /services/create                | without its backup      | service create -d --no-resolve-image --name shop_db --label com.docker.stack.namespace=shop --mount src=shop_data,dst=/data registry.test/db
       POST /services/{id}/update           | without its backup      | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_web
-      POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop
+      POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop -f compose.yaml
       POST /skep/stacks/{id}               | yes                     | down -p shop
       POST /skep/stacks/{id}               | without its backup      | up --no-wait -p shop -f plain.yaml
       POST /skep/stacks/{id}               | would end them          | up --no-wait -p shop --no-backups

@@ -267,7 +267,7 @@ final class PreviewRecipeTest {
           web: {image: postgres}
         """;
     write(project);
-    admin("up -p blog --no-wait").exits(0);
+    admin("up -p blog --no-wait --empty-volume blog_a").exits(0);
     write(project + "  worker: {image: postgres}");
     ci("up -p blog --no-wait").exits(0);
     assertThat(admin("service inspect blog_web").out()).contains("verify-command");

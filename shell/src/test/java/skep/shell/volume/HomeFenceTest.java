@@ -39,7 +39,8 @@ final class HomeFenceTest {
     swarm = new VirtualSwarm("worker", "manager");
     swarm.skep("volume create --node node2 orders").exits(0);
     swarm
-        .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+        .skep(
+            "service create --no-resolve-image --name db --publish 5000:5000 --mount src=orders,dst=/data db")
         .exits(0);
     swarm
         .skep("service create --no-resolve-image --name web --constraint node.hostname==node2 web")
@@ -71,10 +72,13 @@ final class HomeFenceTest {
     swarm.pass(Duration.ofMinutes(2));
     assertThat(onOldHome()).containsExactly("web");
 
+    var restarted = new AtomicInteger();
+    swarm.every(
+        Duration.ofMillis(20), () -> restarted.addAndGet(onOldHome().contains("db") ? 1 : 0));
     swarm.repairLinks();
     swarm.await("node2 is back", () -> !swarm.skep("node ls").out().contains("Down"));
     swarm.pass(Duration.ofSeconds(10));
-    assertThat(onOldHome()).containsExactly("web");
+    assertThat(restarted).as("moments in which the old home ran again").hasValue(0);
     assertThat(swarm.running("db")).hasSize(1);
   }
 

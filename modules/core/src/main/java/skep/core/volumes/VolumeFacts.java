@@ -486,4 +486,11 @@ public final class VolumeFacts {
   public String nodeName(String nodeId) {
     return state.node(nodeId).map(Node::name).orElse(nodeId);
   }
+
+  /// Whether a volume of the task has its home on another node than the task's.
+  public boolean hasLostHome(Task task) {
+    return needs(task).stream()
+        .flatMap(user -> homeOf(user).stream())
+        .anyMatch(home -> !task.nodeId().equals(Optional.of(home.nodeId())));
+  }
 }

@@ -14,9 +14,11 @@ import skep.core.access.KnownLabel.SetBy;
 import skep.health.DifferenceText;
 
 class KnownLabelTest {
-  /// Names of files, hosts and a package, and a prefix by which the code recognizes several labels.
+  /// Names of files, hosts, a package and an image's label, and a prefix by which the code
+  /// recognizes several labels.
   private static final List<String> NO_LABELS =
       List.of(
+          "skep.built-for",
           "skep.conf",
           "skep.json",
           "skep.json.tmp",

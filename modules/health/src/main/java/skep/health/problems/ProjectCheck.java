@@ -29,6 +29,7 @@ import skep.health.ServiceHealth.ServiceState;
 import skep.health.StackHealth;
 import skep.health.Tone;
 import skep.health.problems.SwarmView.DaemonConnection;
+import skep.model.ClusterInfo;
 import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Node;
@@ -102,8 +103,15 @@ public final class ProjectCheck {
   public static List<Problem> faults(SwarmView swarm, String project) {
     Predicate<ServiceHealth> isWanted =
         row -> row.desired() > 0 && !row.service().spec().runsToEnd();
-    var sheet = sheet(swarm, isWanted.and(row -> row.service().stack().equals(project)));
-    return sheet.errors().stream().filter(it -> it.kind().impact == Impact.OUTAGE).toList();
+    var isOwn = isWanted.and(row -> row.service().stack().equals(project));
+    var isDown =
+        isOwn.and(
+            row -> row.running() == 0 && !row.service().labels().containsKey(ClusterInfo.LABEL));
+    return Stream.concat(
+            sheet(swarm, isOwn).errors().stream().filter(it -> it.kind().impact == Impact.OUTAGE),
+            sheet(swarm, isDown).errors().stream()
+                .filter(it -> it.kind().impact == Impact.MISSING_TASKS))
+        .toList();
   }
 
   private static StatusSheet sheet(SwarmView swarm, Predicate<ServiceHealth> isChosen) {

@@ -23,6 +23,8 @@ import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
+import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.project.stack.SpecJson;
 import skep.text.Value;
 
@@ -48,6 +50,12 @@ public record DeployedProject(
       var values = new TreeMap<>(app.variables().local().values());
       values.keySet().removeIf(key -> !needs(key));
       return values;
+    }
+
+    /// Whether another value has been stored for this key since the deployment.
+    boolean isSuperseded(String key, SortedMap<String, String> stored) {
+      var value = stored.get(KeptValues.nameOf(key));
+      return value != null && !value.equals(inputs.stored().get(KeptValues.nameOf(key)));
     }
 
     boolean needs(String key) {
@@ -85,15 +93,25 @@ public record DeployedProject(
       specs.put(name, SpecJson.withNetworkTargets(spec, id -> networks.getOrDefault(id, id)));
       versions.put(name, new Version(service.at("Version.Index").number()));
     }
-    return new DeployedProject(variables, specs, versions, parts(context, stack));
+    return new DeployedProject(
+        variables,
+        specs,
+        versions,
+        parts(context, stack, specs.values().stream().map(SpecJson::read).toList()));
   }
 
   /// Returns the parts of a stack, the newest first.
   public static List<DeployedPart> parts(PlanContext context, String stack) {
+    return parts(
+        context,
+        stack,
+        context.get(ServicesApi.ofStack(stack)).stream().map(Service::spec).toList());
+  }
+
+  private static List<DeployedPart> parts(
+      PlanContext context, String stack, List<ServiceSpec> specs) {
     var ids = new TreeMap<String, String>();
-    context
-        .get(ServicesApi.ofStack(stack))
-        .forEach(it -> ids.put(it.name(), it.labels().getOrDefault(ComposeLabels.SOURCE, "")));
+    specs.forEach(it -> ids.put(it.name(), it.labels().getOrDefault(ComposeLabels.SOURCE, "")));
     var sources = ids.isEmpty() ? List.<ProjectSource>of() : context.get(StacksApi.sources(stack));
     return sources.stream()
         .sorted(ProjectSource.NEWEST_FIRST)
@@ -149,6 +167,7 @@ public record DeployedProject(
     for (var part : parts) {
       var own = part.values();
       own.keySet().retainAll(part.inputs().kept().all().keySet());
+      own.keySet().removeIf(key -> part.isSuperseded(key, variables.values()));
       own.forEach((key, value) -> kept.putIfAbsent(KeptValues.nameOf(key), value));
     }
     return kept;
@@ -186,7 +205,9 @@ public record DeployedProject(
   /// The services that use a stored or kept variable, for people.
   public SortedSet<String> usersOf(String variable) {
     var users = new TreeSet<String>();
-    var value = Optional.ofNullable(variables.values().get(variable));
+    var value =
+        Optional.ofNullable(variables.values().get(variable))
+            .filter(_ -> !kept().containsKey(variable));
     for (var part : parts) {
       var uses = part.uses(variable);
       for (var service : part.services()) {

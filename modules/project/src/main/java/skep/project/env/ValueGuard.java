@@ -84,7 +84,11 @@ public final class ValueGuard {
     this.uses = VariableUses.leniently(project);
     this.local = uses.local();
     this.stored = uses.stored();
-    parts.reversed().forEach(this::addRunning);
+    for (var part : parts) {
+      var values = part.values();
+      values.keySet().removeIf(key -> part.isSuperseded(key, stored));
+      values.forEach(running::putIfAbsent);
+    }
     var keys = new TreeSet<>(running.keySet());
     keys.addAll(local.values().keySet());
     keys.removeIf(key -> options.changed().contains(KeptValues.nameOf(key)));
@@ -97,18 +101,6 @@ public final class ValueGuard {
     variables.keep(stack, new KeptValues(kept), authors);
   }
 
-  /// Leaves out each value for which another one has been stored since.
-  private void addRunning(DeployedPart part) {
-    var before = part.inputs().stored();
-    part.values()
-        .forEach((key, value) -> {
-          var name = KeptValues.nameOf(key);
-          if (!stored.containsKey(name) || stored.get(name).equals(before.get(name))) {
-            running.put(key, value);
-          }
-        });
-  }
-
   private void compare(String key) {
     var own = local.values().get(key);
     var old = running.get(key);
@@ -116,15 +108,23 @@ public final class ValueGuard {
     if (old != null && (own == null ? old.value().equals(storedValue) : own.isSameAs(old))) {
       return;
     }
-    if (own != null && own.file().isEmpty()) {
+    if (options.compares()
+        && old != null
+        && own != null
+        && own.value().isEmpty()
+        && !isOmitted(key, old.file())
+        && (own.file().isEmpty()
+            || !(notes.isOwnCheckout(key) || comparison.isTracked(own.file())))) {
+      // A CI system passes a secret that it lacks as an empty value.
+      ask(key, "this run has an empty value for %s, unlike the running release", "change");
+    } else if (own != null && own.file().isEmpty()) {
       if (storedValue != null && (old == null || !old.file().isEmpty())) {
         ask(key, "the environment overrides the stored value of %s", "change");
       }
     } else if (!options.compares()) {
       return;
     } else if (old != null && isOmitted(key, old.file())) {
-      if (old.file().isEmpty()
-          && parts.stream().noneMatch(it -> it.inputs().kept().all().containsKey(key))) {
+      if (old.file().isEmpty() && !wasKept(key)) {
         // One such variable may be a secret, and another one a setting for a single release.
         ask(
             key,
@@ -147,6 +147,7 @@ public final class ValueGuard {
         && old == null
         && storedValue == null
         && isForeign(key, own.file())
+        && !ownsFile(key, own.file())
         && parts.stream().anyMatch(it -> it.needs(key))) {
       ask(
           key,
@@ -155,12 +156,22 @@ public final class ValueGuard {
     }
   }
 
+  /// Whether this run holds all running values of the file, and nobody has declined its line `key`.
+  private boolean ownsFile(String key, String file) {
+    var keys = running.keySet().stream().filter(it -> running.get(it).file().equals(file)).toList();
+    return !keys.isEmpty() && keys.stream().allMatch(notes::isHolder) && !wasKept(key);
+  }
+
+  private boolean wasKept(String key) {
+    return parts.stream().anyMatch(it -> it.inputs().kept().all().containsKey(key));
+  }
+
   private static String literal(String text) {
     return SafeText.line(text).replace("%", "%%");
   }
 
   /// Whether this run lacks the source from which the running release has a value. A line that a
-  /// holder or a commit has deleted is no omission.
+  /// holder or a commit has deleted is no omission, but a pipeline's empty file is one.
   private boolean isOmitted(String key, String file) {
     var own = local.values().get(key);
     if (own != null
@@ -172,7 +183,10 @@ public final class ValueGuard {
     boolean isDeleted =
         local.files().contains(file)
             && !local.values().containsKey(file + ":" + key)
-            && (notes.isHolder(key) || comparison.isTracked(file));
+            && (notes.isOwnCheckout(key)
+                || comparison.isTracked(file)
+                || (notes.isHolder(key)
+                    && local.values().values().stream().anyMatch(it -> it.file().equals(file))));
     return notes.running().containsKey(key) && !isDeleted;
   }
 
@@ -203,8 +217,8 @@ public final class ValueGuard {
             .collect(joining("; "));
     var all = open.values().stream().flatMap(List::stream).toList();
     var hint =
-        "to keep what the swarm has, add `%s`; to %s it, add `%s`"
-            .formatted(flags("--keep-value", all), conflict.change(), flags("--change-value", all));
+        "to keep what the swarm has, add `%s`; to take what this run has, add `%s`"
+            .formatted(flags("--keep-value", all), flags("--change-value", all));
     if (new Danger(finding, hint)
         .choose(context, options.isDry(), "keep", conflict.change())
         .equals("keep")) {
@@ -296,7 +310,7 @@ public final class ValueGuard {
     }
   }
 
-  /// Notes that this run deploys a secret's or config's file.
+  /// Notes that this run deploys a mounted file, or the file of a secret or config.
   ///
   /// @param key such as `secret NAME`
   public void supplyFile(String key, String file, boolean isChanged) {

@@ -54,7 +54,7 @@ public final class ValueNotes {
     parts.forEach(this::read);
     running.forEach((key, note) -> {
       if (key.equals(RELEASE)
-          || key.matches("(secret|config) .*")
+          || key.matches("(secret|config|file) .*")
           || note.buildFile().isPresent()) {
         next.put(key, note);
       }
@@ -102,6 +102,14 @@ public final class ValueNotes {
   boolean isHolder(String key) {
     var note = running.getOrDefault(key, running.get(RELEASE));
     return note == null || note.holders().stream().anyMatch(accepted::contains);
+  }
+
+  /// Whether this very checkout is a holder. A pipeline's new checkout may lack a value by
+  /// accident.
+  boolean isOwnCheckout(String key) {
+    var note = running.get(key);
+    return note == null
+        || note.holders().stream().anyMatch(it -> accepted.contains(it) && !it.startsWith("user "));
   }
 
   /// Whether `file` is an untracked file of a checkout that has not deployed the running value.

@@ -44,6 +44,10 @@ final class FilePlan {
   /// Sources of read-only mounts that may lack untracked files, because their tree was unreadable.
   final Set<String> unknown = new LinkedHashSet<>();
 
+  /// The untracked files of read-only mounts that are not generated, and whether each replaces a
+  /// deployed untracked file without a `--send` for it.
+  final SortedMap<String, Boolean> untracked = new TreeMap<>();
+
   /// Each is one line.
   final List<String> conflicts = new ArrayList<>();
 

@@ -3,8 +3,11 @@ package skep.project.files;
 import static skep.protocol.tree.FileTree.EntryKind.DIRECTORY;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import skep.common.PlanContext;
 import skep.project.files.ServiceMounts.BindMount;
 import skep.project.stack.SpecJson.MountJson;
@@ -13,8 +16,9 @@ import skep.protocol.tree.FileTree.TreeEntry;
 import skep.protocol.tree.Utf8Paths;
 import skep.spec.ProjectMount;
 
-/// Keeps the untracked files of a service's read-only mount if this checkout has no untracked file
-/// under that mount. A checkout that has one replaces them all, so generated files do not pile up.
+/// Keeps the untracked files of a service's read-only mount that this checkout lacks. A directory
+/// that has only untracked files here counts as generated and is replaced whole, so that old output
+/// of builds does not pile up.
 ///
 /// The mount's tree records which files git did not track, so that fact follows a rollback.
 record OmittedFiles(
@@ -34,17 +38,59 @@ record OmittedFiles(
   }
 
   /// Returns the local tree `own` together with the omitted files of a directory.
-  FileTree completed(BindMount bind, ReadOnlyCopy copy, FileTree own) {
-    var id = deployedPath(bind);
-    boolean isChanged = ProjectMount.isTreeId(id) && !id.equals(own.id());
-    if (isChanged && !local.isFile(copy.source()) && !hasUntrackedFile(own.entries())) {
-      var tree = copy.with(own, keepable(id, copy.source()));
-      if (hasUntrackedFile(tree.entries())) {
-        plan.kept.add(local.display(copy.source()));
-        return tree;
-      }
+  ///
+  /// @param earlier the same files in the form of an earlier release
+  FileTree completed(BindMount bind, ReadOnlyCopy copy, FileTree own, FileTree earlier) {
+    var path = deployedPath(bind);
+    var id = path.split("/", 2)[0];
+    boolean isFile = local.isFile(copy.source());
+    boolean isChanged = !id.isEmpty() && !id.equals(own.id()) && !id.equals(earlier.id());
+    var generated = isFile ? List.<String>of() : generatedDirectories(own);
+    var deployed = new TreeMap<String, TreeEntry>();
+    if (isChanged && isFile == path.contains("/") && !generated.contains("")) {
+      deployed.putAll(keepable(id, isFile ? copy.source().resolveSibling("") : copy.source()));
     }
-    return own;
+    Predicate<String> isGenerated =
+        name -> generated.stream().anyMatch(it -> it.isEmpty() || name.startsWith(it + "/"));
+    deployed.keySet().removeIf(isGenerated);
+    own.entries()
+        .forEach((name, entry) -> {
+          if (isUntrackedFile(entry) && !isGenerated.test(name)) {
+            var file = isFile ? copy.source() : copy.source().resolve(Utf8Paths.of(name));
+            var old = deployed.get(name);
+            plan.untracked.put(
+                local.display(file),
+                old != null && !old.content().equals(entry.content()) && !sent.covers(file));
+          }
+        });
+    var tree = isFile || deployed.isEmpty() ? own : copy.with(own, deployed);
+    if (tree.entries().values().stream().filter(OmittedFiles::isUntrackedFile).count()
+        == own.entries().values().stream().filter(OmittedFiles::isUntrackedFile).count()) {
+      return own;
+    }
+    plan.kept.add(local.display(copy.source()));
+    return tree;
+  }
+
+  /// Returns the directories that have untracked files and no tracked one.
+  private static List<String> generatedDirectories(FileTree tree) {
+    var untracked = new TreeSet<String>();
+    var tracked = new TreeSet<String>();
+    tree.entries()
+        .forEach((name, entry) -> {
+          for (var path = name; entry.kind() != DIRECTORY && !path.isEmpty(); ) {
+            path = FileTree.parent(path);
+            (entry.isTracked() ? tracked : untracked).add(path);
+          }
+        });
+    untracked.removeAll(tracked);
+    return untracked.stream()
+        .filter(it -> it.isEmpty() || !untracked.contains(FileTree.parent(it)))
+        .toList();
+  }
+
+  private static boolean isUntrackedFile(TreeEntry entry) {
+    return !entry.isTracked() && entry.kind() != DIRECTORY;
   }
 
   /// Returns the root and the untracked entries of a deployed tree, except those that `--send`
@@ -64,7 +110,7 @@ record OmittedFiles(
   }
 
   private static boolean hasUntrackedFile(Map<String, TreeEntry> entries) {
-    return entries.values().stream().anyMatch(it -> !it.isTracked() && it.kind() != DIRECTORY);
+    return entries.values().stream().anyMatch(OmittedFiles::isUntrackedFile);
   }
 
   /// Returns `ID` or `ID/FILE` of the tree that is deployed at this target, or an empty string.

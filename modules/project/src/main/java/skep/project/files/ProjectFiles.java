@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.ApiException;
+import skep.common.Danger;
 import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.common.TasksApi;
@@ -25,6 +27,7 @@ import skep.common.WorkingDirectory;
 import skep.compose.ComposeMounts;
 import skep.compose.ComposeMounts.FileUse;
 import skep.compose.StackSpecs;
+import skep.health.SafeText;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Service;
 import skep.project.data.DataGuard;
@@ -168,6 +171,30 @@ public final class ProjectFiles {
     files.homes.clear();
     files.plan.requireSafe();
     return files;
+  }
+
+  /// Asks before an untracked file of this checkout replaces one that another checkout has
+  /// deployed.
+  ///
+  /// @param isForeign tests a key such as `file PATH`, and the path
+  /// @return whether each untracked file changes, by its path
+  public SortedMap<String, Boolean> confirmUntracked(
+      BiPredicate<String, String> isForeign, boolean isDry) {
+    var foreign =
+        plan.untracked.keySet().stream()
+            .filter(path ->
+                plan.untracked.getOrDefault(path, false) && isForeign.test("file " + path, path))
+            .toList();
+    if (!foreign.isEmpty()) {
+      var finding =
+          "this checkout has another %s than the checkout that deployed it"
+              .formatted(SafeText.line(String.join(", ", foreign)));
+      var hint =
+          "`%s` deploys it; to keep the swarm's, move yours away"
+              .formatted(FilePlan.sendCommand(foreign));
+      new Danger(finding, hint).confirm(context, isDry, false, "Replace it?");
+    }
+    return plan.untracked;
   }
 
   /// The mount that a service is to have in place of a deployed copy; empty if its files are the

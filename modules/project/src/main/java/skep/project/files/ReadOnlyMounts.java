@@ -20,13 +20,14 @@ record ReadOnlyMounts(
             : users.access(List.of(service));
     var own =
         copy.markedTree(path -> !LocalFiles.isFinderFile(path), entry -> shipped(entry, access));
-    var tree = omitted.completed(bind, copy, own);
+    var earlier = copy.tree(_ -> true, entry -> shipped(entry, FileAccess.KEPT));
+    var tree = omitted.completed(bind, copy, own, earlier);
     if (copy.files().isEmpty() && tree.equals(own) && plan.unknown.isEmpty()) {
       plan.warnings.add(
           "%s does not exist; %s gets an empty directory there, as with Docker"
               .formatted(local.display(source), service.name()));
     }
-    var earlier = copy.tree(_ -> true, entry -> shipped(entry, FileAccess.KEPT));
+
     var path = ProjectMount.TREES + copy.pathIn(tree);
     var earlierPath = ProjectMount.TREES + copy.pathIn(earlier);
     var mount = MountJson.of("bind", path, bind.target(), false);

@@ -118,7 +118,7 @@ public record EmptyStart(PlanContext context, List<String> accepted, boolean isD
               .collect(joining(" "));
       new Danger(
               text,
-              "`skep up --restore` brings the data back; to start without it, add `%s`"
+              "`skep up --restore` restores what the repository has; to start without that, add `%s`"
                   .formatted(flags))
           .confirm(context, isDry, false, "Start empty?");
     }

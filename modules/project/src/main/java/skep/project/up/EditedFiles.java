@@ -144,6 +144,7 @@ public final class EditedFiles {
             app.specs().withServices(wanted),
             context.get(ServicesApi.ofStack(app.name())),
             uses);
+
     wanted.keySet().forEach(this::compare);
     askLeader();
   }
@@ -272,9 +273,7 @@ public final class EditedFiles {
   private boolean leaveOutForeign(StackChanges changes) {
     var rows = new ArrayList<>(changes.changes().stream().filter(KeptData::replacesData).toList());
     if (!rows.isEmpty()) {
-      var checkout = OriginList.checkoutId(context, Path.of(app.directory()));
-      var notes =
-          new ValueNotes(context, deployed.parts(), checkout, new ValueComparison(app.directory()));
+      var notes = notes();
       rows.removeIf(row ->
           !notes.isForeign(
               KeptData.shown(row),
@@ -287,6 +286,12 @@ public final class EditedFiles {
               .formatted(KeptData.shown(row), row.name()));
     }
     return !rows.isEmpty();
+  }
+
+  private ValueNotes notes() {
+    var checkout = OriginList.checkoutId(context, Path.of(app.directory()));
+    return new ValueNotes(
+        context, deployed.parts(), checkout, new ValueComparison(app.directory()));
   }
 
   private StackSpecs specs() {
@@ -310,6 +315,7 @@ public final class EditedFiles {
     if (services.isEmpty()) {
       return new TreeMap<>();
     }
+    files.confirmUntracked((key, file) -> notes().isForeign(key, file), false);
     var steps = new ArrayList<UpStep>();
     files.upload().map(UpStep.SendFiles::new).ifPresent(steps::add);
     services.replaceAll((_, spec) -> SpecJson.restarted(spec));

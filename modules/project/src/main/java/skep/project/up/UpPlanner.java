@@ -368,6 +368,9 @@ final class UpPlanner {
     var files =
         ProjectFiles.plan(
             facts.nodes(), data, pinned, deployed, options.files(), handling(), facts.consent());
+    files
+        .confirmUntracked(values::isForeign, options.isDry())
+        .forEach((path, isChanged) -> values.supplyFile("file " + path, path, isChanged));
     site.requireAllData(context, facts.here(), files.specs());
     files.keepEarlierForms(
         this::isRecreated,
