@@ -312,12 +312,12 @@ _skep() {
     takes=' --ansi --confirm --env-file --file --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose run')
-    flags='--all-resources --ansi --change-value --compatibility --confirm --dry-run --env-file --file -f --keep-value --no-ansi --parallel --profile --progress --project-directory --project-name -p --use-file --use-stored --verbose --help'
-    takes=' --ansi --change-value --confirm --env-file --file -f --keep-value --parallel --profile --progress --project-directory --project-name -p --use-file --use-stored '
+    flags='--all-resources --ansi --build --build-on --cap-add --cap-drop --change-value --compatibility --confirm --detach -d --dry-run --empty-volume --entrypoint --env -e --env-file --env-from-file --file -f --in-place --interactive -i --keep-data --keep-value --label -l --name --no-TTY --no-ansi --no-backups --no-deps --no-in-place --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --use-file --use-stored --user -u --verbose --volume -v --with-registry-auth --workdir -w --yes -y --help'
+    takes=' --ansi --build-on --cap-add --cap-drop --change-value --confirm --empty-volume --entrypoint --env -e --env-file --env-from-file --file -f --keep-value --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --use-file --use-stored --user -u --volume -v --workdir -w '
     stops='1'
     ;;
   'compose scale')
-    flags='--all-resources --ansi --change-value --compatibility --confirm --dry-run --env-file --file -f --keep-value --no-ansi --parallel --profile --progress --project-directory --project-name -p --use-file --use-stored --verbose --help'
+    flags='--all-resources --ansi --change-value --compatibility --confirm --dry-run --env-file --file -f --keep-value --no-ansi --no-deps --parallel --profile --progress --project-directory --project-name -p --use-file --use-stored --verbose --help'
     takes=' --ansi --change-value --confirm --env-file --file -f --keep-value --parallel --profile --progress --project-directory --project-name -p --use-file --use-stored '
     ;;
   'compose start')

@@ -21,6 +21,7 @@ import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpResult;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.project.OneOffs;
@@ -76,7 +77,7 @@ final class ComposeRun {
     return Command.of("compose run", "Run a command in a new container of a service in the files")
         .takes(new Positionals("SERVICE [COMMAND] [ARG...]", 1, Integer.MAX_VALUE, true))
         .flags(flags)
-        .flags(UpFlags.VALUES)
+        .group("Options that answer questions about values", UpFlags.VALUES.toArray(Option[]::new))
         .examples("skep compose run --rm web ./manage.py migrate")
         .deploysProject()
         .secrets("--env")

@@ -120,7 +120,7 @@ final class ComposeUp {
     return Command.of("compose scale", "Deploy services with these numbers of replicas")
         .takes(Positionals.some("SERVICE=REPLICAS [SERVICE=REPLICAS...]"))
         .flags(flag("--no-deps", "", "Do not start the dependencies"))
-        .flags(UpFlags.VALUES)
+        .group("Options that answer questions about values", UpFlags.VALUES.toArray(Option[]::new))
         .examples("skep compose scale worker=3")
         .deploysProject()
         .runs((context, arguments) -> {
