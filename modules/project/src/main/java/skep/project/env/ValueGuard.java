@@ -58,7 +58,7 @@ public final class ValueGuard {
   private final SortedMap<String, String> stored;
 
   /// The values that the running services have from outside the swarm, by key.
-  private final SortedMap<String, GivenValue> running = new TreeMap<>();
+  private final Map<String, GivenValue> running = new TreeMap<>();
 
   private final SortedMap<String, Optional<GivenValue>> kept = new TreeMap<>();
   private final Map<Conflict, List<String>> conflicts = new LinkedHashMap<>();
@@ -158,7 +158,11 @@ public final class ValueGuard {
 
   /// Whether this run holds all running values of the file, and nobody has declined its line `key`.
   private boolean ownsFile(String key, String file) {
-    var keys = running.keySet().stream().filter(it -> running.get(it).file().equals(file)).toList();
+    var keys =
+        running.entrySet().stream()
+            .filter(it -> it.getValue().file().equals(file))
+            .map(Map.Entry::getKey)
+            .toList();
     return !keys.isEmpty() && keys.stream().allMatch(notes::isHolder) && !wasKept(key);
   }
 
