@@ -60,7 +60,7 @@ final class RunbookDrills {
     var steps = runbook("A dead host with data");
     assertThat(steps).hasSize(4);
     reader.overrides(WITH_MIGRATION.formatted("node.hostname==" + hostname(dead)));
-    assertThat(reader.types("skep up -q && skep rehearse --only hosts").stdout())
+    assertThat(reader.types("skep up -q --yes && skep rehearse --only hosts").stdout())
         .contains("FALLBACK")
         .doesNotContain("LOST");
     reader.overrides(WITH_MIGRATION.formatted(""));
@@ -124,7 +124,7 @@ final class RunbookDrills {
   void restoreOnNewSwarm() {
     var host = lab.host(8);
     reader.replaces("192.0.2.21 root@192.0.2.22 root@192.0.2.23", host.publicAddress());
-    reader.types("test ! -e .env").ok();
+    reader.types("test ! -e .env && rm compose.override.yaml").ok();
     var steps = runbook("Everything lost");
     assertThat(steps).hasSize(2);
 

@@ -171,6 +171,7 @@ final class TeamTest {
               """
               sed -i 's/"Good"/"Bad"/; s/ThreadingHTTPServer(.*/signal.pause()/' web/app.py
               echo 'services: {web: {deploy: {labels: {skep.compose.start-timeout: 5s}}}}' >compose.override.yaml
+              export COMPOSE_FILE=compose.yaml:compose.override.yaml
               """;
           var failed = ci.job(fault + deployment);
           assertThat(failed.exit()).isEqualTo(1);
@@ -184,7 +185,7 @@ final class TeamTest {
   @Order(5)
   void a_web_that_responds_with_500_behind_the_proxy_is_taken_back() throws IOException {
     var fault =
-        "rm -f compose.override.yaml; sed 's/send_response(200)/send_response(500)/' %s >web/app.py\n"
+        "export COMPOSE_FILE=compose.yaml; rm -f compose.override.yaml; sed 's/send_response(200)/send_response(500)/' %s >web/app.py\n"
             .formatted(Path.of("../examples/guestbook/web/app.py").toAbsolutePath());
 
     var failed = ci.job(fault + deployment());
