@@ -65,7 +65,7 @@ final class BackupFaultsTest {
     var upload =
         swarm.inBackground(
             1,
-            "rm -f /run/cut; (head -c 5M %s; until [ -e /run/cut ]; do sleep 0.2; done) | skep volume restore --yes first -"
+            "rm -f /run/cut; (head -c 5M %s; until [ -e /run/cut ]; do sleep 0.2; done) | skep volume restore --confirm first first -"
                 .formatted(ARCHIVE));
     swarm.sh(2, "until pgrep -x tar; do sleep 0.1; done").ok();
     var backup = swarm.inBackground(1, "skep volume backup first");
@@ -99,7 +99,7 @@ final class BackupFaultsTest {
         .ok();
 
     swarm.in(2, "lite", "touch /first/later").ok();
-    swarm.typed("volume restore --yes first").ok();
+    swarm.typed("volume restore --confirm first first").ok();
     sqlite.assertHas(2, rows);
     assertThat(swarm.in(2, "lite", "ls /first").ok()).doesNotContain("later");
   }
@@ -126,8 +126,8 @@ final class BackupFaultsTest {
         List.of(
             "volume backup first",
             "volume backup first /root/full.tar",
-            "volume restore --yes first",
-            "volume restore --yes first " + ARCHIVE);
+            "volume restore --confirm first first",
+            "volume restore --confirm first first " + ARCHIVE);
     swarm.withStoreOfSize(
         2,
         "4m",

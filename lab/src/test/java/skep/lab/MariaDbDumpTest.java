@@ -56,7 +56,7 @@ final class MariaDbDumpTest {
 
   private static final String WHOLE = "300000\t45000150000\n00FF0A27\t4";
   private static final String DAMAGED = "1000\t500500\n00FF0A27\t4";
-  private static final String RESTORE = "skep volume restore -y shop_data";
+  private static final String RESTORE = "skep volume restore --confirm shop_data shop_data";
 
   /// Passes on the first 3 MB of the dump, creates `/tmp/half`, and then stalls the load.
   private static final String HALTING = "head -c 3000000; touch /tmp/half; sleep 600;";
@@ -189,7 +189,7 @@ final class MariaDbDumpTest {
     shop.type("echo s >token; sed -i 's,/srv/repo,/srv/staging,' compose.yaml").ok();
     shop.type("skep up -q -p staging").ok();
 
-    assertThat(shop.type("skep volume restore -y --from shop_data staging_data 2>&1").ok())
+    assertThat(shop.type("skep volume restore --confirm staging_data --from shop_data staging_data 2>&1").ok())
         .contains("container of staging_db");
 
     var count = "skep exec staging_db mariadb -Ne 'select count(*) from shop.orders'";

@@ -13,12 +13,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Follows the guide and the runbooks on this machine, in the directory `shop`. Only names and
-/// addresses are replaced, and `--yes` answers questions.
+/// addresses are replaced, and flags stand for the answers to questions.
 final class Newcomer {
   static final Duration SOON = Duration.ofMinutes(2);
 
   private static final Pattern ASKS =
-      Pattern.compile("^(skep (bootstrap \\w+|volume (promote|restore)|swarm recover))");
+      Pattern.compile("^(skep (bootstrap \\w+|swarm recover))");
+private static final Pattern ASKS_FOR_VOLUME = Pattern.compile("^skep volume (?:promote|restore) (?:--\\S+ \\S+ )*(\\S+)");
 
   private final Operator operator;
   private final Lab lab;
@@ -86,7 +87,8 @@ final class Newcomer {
 
   /// The result has both streams as its output.
   Result types(String written) {
-    var line = ASKS.matcher(substituted(written)).replaceFirst("$1 --yes");
+    var agreed = ASKS.matcher(substituted(written)).replaceFirst("$1 --yes");
+var line = ASKS_FOR_VOLUME.matcher(agreed).replaceFirst("$0 --confirm $1");
     var engine = "DOCKER_HOST=unix://" + laptop.root().resolve("run/docker.sock");
     var script =
         "exec 2>&1; export HOME=%s; cd ~/shop; skep() { %s \"$@\"; }; %s"

@@ -145,7 +145,7 @@ final class PowerCutTest {
 
     cuts.cutAtEnd(on(first, "volume backup --max-pause 1m data" + repository)).ok();
 
-    sh(1, CHANGE + "; skep volume restore --yes data" + repository);
+    sh(1, CHANGE + "; skep volume restore --confirm data data" + repository);
     assertThat(checksums()).isEqualTo(saved);
   }
 
@@ -158,7 +158,7 @@ final class PowerCutTest {
     cuts.cutAfter(
         new Step(
             "the data is replaced", run -> Path.of(run.root() + DATA, "a").toFile().length() > 100),
-        on(first, "volume restore --yes data /root/data.tar"));
+        on(first, "volume restore --confirm data data /root/data.tar"));
 
     swarm.awaitOutput("volume inspect -f {{.Move.Phase}} data", "done");
     inTask("true");
@@ -171,7 +171,7 @@ final class PowerCutTest {
     sh(1, "skep service rm app; " + CHANGE);
     Await.within(TIMEOUT, "the task is gone", () -> sh(1, "docker ps -aq").isEmpty());
 
-    cuts.cutAtEnd(on(first, "volume restore --yes data /root/data.tar")).ok();
+    cuts.cutAtEnd(on(first, "volume restore --confirm data data /root/data.tar")).ok();
 
     assertThat(checksums()).isEqualTo(saved);
   }

@@ -146,7 +146,7 @@ final class VolumeBackupTest {
     createS3Secrets(next);
     next.typed("volume restore --node docker-node02 pgdata " + inS3("data")).ok();
     var restored = PostgresService.create(next, "");
-    next.typed("volume restore --yes --node docker-node02 first - </root/lite.tar").ok();
+    next.typed("volume restore --confirm first --node docker-node02 first - </root/lite.tar").ok();
 
     SqliteService.create(next).assertHas(2, rows);
     restored.assertWhole();

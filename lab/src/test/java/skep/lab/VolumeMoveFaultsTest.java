@@ -183,7 +183,7 @@ final class VolumeMoveFaultsTest {
     swarm.in(2, "lite", "echo only-here >/first/late; /usr/bin/sync /first/late /first").ok();
     skep.host(2).kill();
     assertWaitsFor(2);
-    swarm.typed("volume promote --yes first").ok();
+    swarm.typed("volume promote --confirm first first").ok();
     sqlite.assertHas(3, copied);
     swarm.boot(2);
   }

@@ -135,7 +135,7 @@ final class RepairEndsTest {
 
     loseData(it);
     it.awaitScreen("MISSING");
-    it.skep("volume home --empty --yes data node1");
+    it.skep("volume home --empty --confirm data data node1");
     it.repair("resume retention", "y");
   }
 
@@ -256,7 +256,7 @@ final class RepairEndsTest {
     Files.writeString(rows, "only on node2");
     it.swarm.killHost(2);
     it.awaitScreen("fallback: promote the standby copy of orders");
-    it.skep("volume restore --yes --node node1 orders DIR/orders.tar");
+    it.skep("volume restore --confirm orders --node node1 orders DIR/orders.tar");
 
     try {
       assertThat(it.repair("save the diverged data", "y", "delete")).doesNotContain("--copy node2");

@@ -56,8 +56,7 @@ public final class Confirmation {
     Predicate<String> isName = typed -> typed.equals(name) || List.of(aliases).contains(typed);
     if (arguments.has("--confirm")) {
       if (!isName.test(arguments.text("--confirm"))) {
-        throw refused(
-            "\"%s\" is not the name of this %s".formatted(arguments.text("--confirm"), what));
+        throw new UserError(Exit.NEEDS_CONFIRMATION, "\"%s\" is not the name of this %s; nothing was changed".formatted(arguments.text("--confirm"), what), "this %s is named %s".formatted(what, name));
       }
       return;
     }
@@ -74,7 +73,7 @@ public final class Confirmation {
     context.console().out().flush();
     var question = "Type the name of the %s (%s) to go on: ".formatted(what, name);
     if (!isName.test(keyboard.line(question))) {
-      throw refused("not confirmed");
+      throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "");
     }
   }
 
@@ -87,9 +86,7 @@ public final class Confirmation {
     }
   }
 
-  private static UserError refused(String why) {
-    return new UserError(Exit.NEEDS_CONFIRMATION, why + "; nothing was changed", "");
-  }
+  
 
   public static OriginOptions ofOrigin(CommandContext context, Arguments arguments) {
     var environment = context.environment();

@@ -37,7 +37,7 @@ record ComposeCopies(ComposeStack stack) {
   static Command replaceCommand() {
     return Command.of("compose replace", "Replace the data of writable directories with those here")
         .takes(Positionals.some("PATH [PATH...]"))
-        .flags(Confirmation.confirm("project"), Confirmation.YES)
+        .flags(Confirmation.confirm("project"))
         .examples("skep compose replace ./db")
         .deploysProject()
         .runs((context, arguments) -> open(context, arguments).replace());
@@ -147,7 +147,7 @@ record ComposeCopies(ComposeStack stack) {
     context.warn(
         "%s the data of %s with the files here. The present data is set aside until `skep volume prune`."
             .formatted(isDry ? "It would replace" : "This replaces", CopiedPath.shown(copies)));
-    Confirmation.severe(context, stack.arguments(), "project", stack.name());
+    Confirmation.byName(context, stack.arguments(), "project", stack.name());
     for (var copy : isDry ? List.<CopiedPath>of() : copies) {
       new VolumeFiles(context, copy.volume().name()).replace(below(project(), copy));
     }

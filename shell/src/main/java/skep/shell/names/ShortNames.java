@@ -224,7 +224,7 @@ public final class ShortNames {
       var full =
           kind == NameKind.SERVICE ? StackSpecs.serviceName(stack, word) : stack + "_" + word;
       if (kind.isInProjects() && kind.exists(context, full)) {
-        boolean deletes = NameSlots.deletes(arguments.command()) || isOverwritten(word);
+        boolean deletes = NameSlots.deletes(arguments.command()) ;
         if (deletes || arguments.command().projectUse() == ProjectUse.NONE) {
           throw new UserError(
               Exit.NOT_FOUND,
@@ -263,12 +263,7 @@ public final class ShortNames {
         .map(NamedContainer::name);
   }
 
-  /// A restore creates a volume of a new name, and with `--yes` nobody sees that it replaces one.
-  private boolean isOverwritten(String word) {
-    return arguments.command().path().equals(List.of("volume", "restore"))
-        && arguments.isOn("--yes")
-        && word.equals(arguments.positional(0));
-  }
+  
 
   private String hint() {
     if (unknown.isEmpty()) {

@@ -65,8 +65,7 @@ final class MoveCommands {
             DETACH,
             FORMAT,
             FROM,
-            TIMEOUT,
-            Confirmation.YES)
+            TIMEOUT)
         .examples("skep volume promote pgdata")
         .dryRun()
         .changesProject()
@@ -134,7 +133,7 @@ final class MoveCommands {
       HomeFence fence,
       ApiWrite<VolumeMove> request) {
     fence.announce();
-    Confirmation.severe(context, arguments, "volume", volume.name());
+    Confirmation.byName(context, arguments, "volume", volume.name());
     var begun = fence.send(request);
     return fence.await(() -> finish(context, arguments, begun));
   }

@@ -68,8 +68,7 @@ public final class VolumeCommands {
                 Confirmation.confirm("volume"),
                 flag(
                     "--empty", "", "Start without the data on a node that has no copy; asks first"),
-                value("--service", "string", "Whose home changes, if the volume has several"),
-                flag("--yes", "-y", "Do not ask, unless a home with data is left").situational())
+                value("--service", "string", "Whose home changes, if the volume has several"))
             .examples("skep volume home pgdata n2", "skep volume home pgdata n3 --empty")
             .dryRun()
             .changesProject()
@@ -323,12 +322,7 @@ public final class VolumeCommands {
             context,
             List.of(name),
             (known, home) -> !home.nodeId().equals(node.id()) && isGivenUp(known, home, service));
-    if (!left.isEmpty()) {
-      fence.announce();
-      Confirmation.byName(context, arguments, "volume", name);
-    } else if (startsEmpty) {
-      Confirmation.severe(context, arguments, "volume", name);
-    }
+    if (startsEmpty || !left.isEmpty()) { fence.announce(); Confirmation.byName(context, arguments, "volume", name); }
     fence.send(choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
     client.reportOldCopies(List.of(name));

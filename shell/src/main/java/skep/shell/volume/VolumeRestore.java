@@ -131,7 +131,7 @@ final class VolumeRestore {
   }
 
   private Exit fromArchive(String file) {
-    if (file.equals("-") && !arguments.has("--confirm") && !arguments.isOn("--yes")) {
+    if (file.equals("-") && !arguments.has("--confirm") ) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "stdin carries the backup, so there is no way to ask; " + UNCHANGED,
@@ -346,7 +346,7 @@ final class VolumeRestore {
     var fence = HomeFence.ofInstall(context, sources.keySet());
     if (!replaced.isEmpty()) {
       fence.announce();
-      Confirmation.severe(context, arguments, "volume", volume);
+      Confirmation.byName(context, arguments, "volume", volume);
     }
     return fence;
   }

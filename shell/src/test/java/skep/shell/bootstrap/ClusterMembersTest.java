@@ -377,7 +377,7 @@ final class ClusterMembersTest {
     int lost = spare == 2 ? 3 : 2;
     var volume = db.on(lost).getFirst().volumes().getFirst();
     kill(lost);
-    db.skep("volume home %s node%d --empty --yes".formatted(volume, spare)).exits(0);
+    db.skep("volume home %s node%d --empty --confirm %1$s".formatted(volume, spare)).exits(0);
     db.swarm.startDaemon(lost);
     db.awaitHealthy();
 

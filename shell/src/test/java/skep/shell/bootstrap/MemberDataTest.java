@@ -135,7 +135,7 @@ final class MemberDataTest {
       assertThat(db.skep(move).exits(4).err())
           .contains("is on node2, which is down", "not even with --ignore-clusters");
     }
-    assertThat(db.skep("volume home %s node3 --empty --yes".formatted(lost)).exits(4).err())
+    assertThat(db.skep("volume home %s node3 --empty --confirm %1$s".formatted(lost)).exits(4).err())
         .contains("node3 has another member");
     assertThat(db.members()).isEqualTo(others);
   }
@@ -197,6 +197,6 @@ final class MemberDataTest {
         () -> db.skep("volume inspect --pretty " + volume).out().contains(" old;"));
     kill(2);
 
-    assertThat(db.skep("volume promote --yes " + volume).exits(4).err()).contains("replicas");
+    assertThat(db.skep("volume promote " + volume).exits(4).err()).contains("replicas");
   }
 }

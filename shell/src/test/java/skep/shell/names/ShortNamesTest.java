@@ -129,11 +129,7 @@ final class ShortNamesTest {
     }
   }
 
-  @Test
-  void a_restore_that_does_not_ask_needs_the_full_name() {
-    assertThat(run("volume restore --yes web a.tar", Exit.OK).exits(3).err()).contains("shop_web");
-    run("volume restore --yes --from web copy a.tar", Exit.OK).exits(0);
-  }
+  
 
   /// A new word here must be no name of a project's object, or `NameSlots` must learn it.
   @Test

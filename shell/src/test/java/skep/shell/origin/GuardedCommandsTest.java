@@ -114,7 +114,7 @@ final class GuardedCommandsTest {
       volume backup --schedule off data
       volume home data node2
       volume mv data node2
-      volume promote --yes data
+      volume promote --confirm data data
       volume restore --confirm app_data data compose.yaml
       volume update --scratch data
       volume restic data snapshots

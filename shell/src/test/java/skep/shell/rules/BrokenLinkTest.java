@@ -171,7 +171,7 @@ final class BrokenLinkTest {
     swarm.breakLink(1, home);
     swarm.await("the home is down", () -> on(1, "node ls").contains("Down"));
     for (int i = 0; i < 20; i++) {
-      assertThat(on(1, "volume promote --yes shop_data"))
+      assertThat(on(1, "volume promote --confirm shop_data shop_data"))
           .contains("may be writing", "still reaches node" + home);
       swarm.pass(Duration.ofSeconds(3));
     }
@@ -179,7 +179,7 @@ final class BrokenLinkTest {
     assertThat(shop.await(ProblemKind.NODE_DOWN).steps()).isEmpty();
     assertThat(shop.printed("status", "swarm transfer-leader")).matches(".* node[23]");
 
-    assertThat(on(1, "volume home shop_data node1 --empty --yes")).contains("may be writing");
+    assertThat(on(1, "volume home shop_data node1 --empty --confirm shop_data")).contains("may be writing");
     assertThat(on(1, "node rm node" + home)).contains("still runs behind a broken link");
 
     isolate(home);

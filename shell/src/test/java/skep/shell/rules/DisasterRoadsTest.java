@@ -164,7 +164,7 @@ final class DisasterRoadsTest {
       deployAndBackUp(swarm);
       skep(swarm, "up -p staging").exits(0);
 
-      skep(swarm, "volume restore -y --from shop_data staging_data").exits(0);
+      skep(swarm, "volume restore --confirm staging_data --from shop_data staging_data").exits(0);
       skep(swarm, "volume restore --from shop_data trial").exits(0);
 
       swarm.await(() -> "the rows", () -> skep(swarm, "up -p staging").exit() == 0);

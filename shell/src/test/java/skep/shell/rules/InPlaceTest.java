@@ -366,7 +366,7 @@ final class InPlaceTest {
 
     copy.write("db/rows", "4000");
     Files.delete(copy.path().resolve("db/seed"));
-    in(copy, "compose replace db").exits(9);
+    in(copy, "compose replace --yes db").exits(9);
     in(copy, "compose replace --confirm copy db").exits(0);
     in(copy, "up").exits(0);
     var db = swarm.container("copy_db");

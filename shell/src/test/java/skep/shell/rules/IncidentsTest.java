@@ -166,7 +166,7 @@ final class IncidentsTest {
 
     assertThat(skep("status").out()).doesNotContain("rebooting");
     assertThat(commands()).containsExactly("skep volume promote shop_data");
-    skep("volume promote --yes shop_data").exits(0);
+    skep("volume promote --confirm shop_data shop_data").exits(0);
     swarm.await("db runs elsewhere", () -> swarm.running("shop_db").size() == 1);
   }
 

@@ -81,11 +81,11 @@ final class RestorePointTest {
       backUp(swarm, 2, "pgdata");
       backUp(swarm, 3, "pgdata", "shop_uploads");
 
-      assertThat(swarm.skep("volume restore --yes pgdata").exits(9).err())
+      assertThat(swarm.skep("volume restore --confirm pgdata pgdata").exits(9).err())
           .contains(
               "may lack data: volume pgdata was removed since snapshot " + good,
               "last good one with --snapshot " + good);
-      swarm.skep("volume restore --yes pgdata", good).exits(0);
+      swarm.skep("volume restore --confirm pgdata pgdata", good).exits(0);
       assertThat(swarm.container("shop_db").file("/data/day")).hasContent("1");
     }
     try (var swarm = new VirtualSwarm()) {

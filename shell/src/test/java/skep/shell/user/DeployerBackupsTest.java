@@ -80,7 +80,7 @@ final class DeployerBackupsTest {
       POST /skep/tasks/{id}/ignore-cluster | yes                     | /skep/tasks/TASK/ignore-cluster {}
       POST /skep/mount-sources             | needs the role admin    | /skep/mount-sources {"Paths":["/etc"]}
       POST /skep/registry-pull             | has no grant            | /skep/registry-pull?image=other.test/db {}
-      POST /skep/transfers                 | needs the role admin    | volume restore --yes shop_data data.tar
+      POST /skep/transfers                 | needs the role admin    | volume restore --confirm shop_data shop_data data.tar
       DELETE /services/{id}                | yes                     | service rm shop_db
       POST /services/create                | without its backup      | service create -d --no-resolve-image --name shop_db --label com.docker.stack.namespace=shop --mount src=shop_data,dst=/data registry.test/db
       POST /services/{id}/update           | without its backup      | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_web

@@ -59,7 +59,7 @@ final class DivergedDataTest {
     swarm.killHost(4);
 
     for (var name : names) {
-      assertThat(skep("volume promote --yes " + name).exits(0).err())
+      assertThat(skep("volume promote --confirm %1$s %1$s".formatted(name)).exits(0).err())
           .contains("skep volume backup --copy node4")
           .doesNotContain("prune");
     }
@@ -104,7 +104,7 @@ final class DivergedDataTest {
       hosts.killHost(2);
       hosts.await("node2 is down", () -> hosts.skep("node ls").out().contains("Down"));
 
-      var restore = hosts.skep("volume restore --yes --node node1 orders " + archive).exits(0);
+      var restore = hosts.skep("volume restore --confirm orders --node node1 orders " + archive).exits(0);
       hosts.startDaemon(2);
 
       hosts.await(
@@ -133,7 +133,7 @@ final class DivergedDataTest {
       hosts.killHost(2);
       hosts.await("node2 is down", () -> hosts.skep("node ls").out().contains("Down"));
 
-      var restore = hosts.skep("volume restore --yes --node node1 orders " + archive).exits(0);
+      var restore = hosts.skep("volume restore --confirm orders --node node1 orders " + archive).exits(0);
       hosts.await(
           "a new copy", () -> hosts.skep("volume inspect --pretty orders").out().contains(" old;"));
 
@@ -147,7 +147,7 @@ final class DivergedDataTest {
       var kept = hosts.skep("volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' orders").out();
       assertThat(hosts.skep("volume prune --diverged --dry-run orders").exits(0).out())
           .contains("would delete orders on node1", kept.strip());
-      hosts.skep("volume promote --yes orders --copy " + kept.strip()).exits(0);
+      hosts.skep("volume promote --confirm orders orders --copy " + kept.strip()).exits(0);
       hosts.await("the task runs", () -> !hosts.engine(1).running().isEmpty());
       assertThat(hosts.engine(1).running().getFirst().file("/data/rows"))
           .hasContent("after the backup");
@@ -168,7 +168,7 @@ final class DivergedDataTest {
       hosts.skep("volume backup orders " + archive).exits(0);
       awaitCopied(hosts);
       hosts.killHost(2);
-      hosts.skep("volume restore --yes --node node3 orders " + archive).exits(0);
+      hosts.skep("volume restore --confirm orders --node node3 orders " + archive).exits(0);
       if (isHomeBack) {
         hosts.startDaemon(2);
         hosts.pass(Duration.ofSeconds(30));
@@ -204,7 +204,7 @@ final class DivergedDataTest {
       postdate(archive);
       hosts.killHost(2);
 
-      var restore = hosts.skep("volume restore --yes --node node3 orders " + archive).exits(0);
+      var restore = hosts.skep("volume restore --confirm orders --node node3 orders " + archive).exits(0);
 
       assertThat(restore.err())
           .doesNotContain("standby copy", "diverged copy on node1")
@@ -242,14 +242,14 @@ final class DivergedDataTest {
       awaitCopied(hosts);
       Files.writeString(hosts.container("db").file("/data/rows"), "first");
       hosts.killHost(2);
-      hosts.skep("volume promote --yes orders").exits(0);
+      hosts.skep("volume promote --confirm orders orders").exits(0);
       hosts.startDaemon(2);
       awaitCopied(hosts);
       hosts.skep("volume mv orders node2").exits(0);
       awaitCopied(hosts);
       var replaced =
           hosts.skep("volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' orders").out();
-      hosts.skep("volume promote --yes orders --copy " + replaced.strip()).exits(0);
+      hosts.skep("volume promote --confirm orders orders --copy " + replaced.strip()).exits(0);
       awaitCopied(hosts);
       hosts.skep("volume home --confirm orders orders node1").exits(0);
       awaitCopied(hosts);
@@ -270,7 +270,7 @@ final class DivergedDataTest {
           .exits(0);
       Files.writeString(other.container("db").file("/data/rows"), "replaced rows");
       other.skep("volume backup orders " + archive).exits(0);
-      other.skep("volume restore --yes orders " + archive).exits(0);
+      other.skep("volume restore --confirm orders orders " + archive).exits(0);
       awaitCopied(other);
       for (int node : List.of(1, 2)) {
         hosts.killDaemon(node);
@@ -291,7 +291,7 @@ final class DivergedDataTest {
               "volume backup --copy %s orders %s".formatted(aside, directory.resolve("saved.tar")))
           .exits(0);
       assertThat(directory.resolve("saved.tar")).content(ISO_8859_1).contains("replaced rows");
-      hosts.skep("volume promote --yes orders --copy " + aside).exits(0);
+      hosts.skep("volume promote --confirm orders orders --copy " + aside).exits(0);
       hosts
           .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
           .exits(0);
