@@ -19,8 +19,9 @@ import skep.text.Failures;
 /// project from working. The code differs from that of a failed release, so that a script does not
 /// roll back.
 public final class ProjectFaults {
-  /// Nodes report on ports and firewalls shortly after a change, so a fault must last this long.
-  private static final int SETTLING_SECONDS = 10;
+  /// Nodes report on ports and firewalls shortly after a change, and ping again within 12 s, so a
+/// fault must last this long.
+  private static final int SETTLING_SECONDS = 15;
 
   private ProjectFaults() {}
 

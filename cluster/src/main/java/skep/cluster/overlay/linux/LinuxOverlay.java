@@ -221,7 +221,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private void checkAndRepair() {
     ensureStandbyResolver();
     serviceProblems = services.repair(hasLeader);
-    Thread.ofVirtual().name("skep-pings").start(pingRound(table));
+    startPings();
     plain.scan(table);
     var now = allProblems();
     if (!now.equals(reportedProblems)) {
@@ -230,15 +230,13 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     }
   }
 
-  private Runnable pingRound(OverlayTable now) {
-    return () -> {
-      var results = pings.stream().flatMap(each -> each.round(now).stream()).toList();
-      if (!results.isEmpty()) {
-        boolean isSilent = results.stream().noneMatch(PathPing::isAnswered);
-        whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules());
-      }
-    };
-  }
+  private void startPings() {
+var now = table;
+Thread.ofVirtual().name("skep-pings").start(() -> {
+var results = pings.stream().flatMap(each -> each.round(now).stream()).toList();
+if (!results.isEmpty()) {
+boolean isSilent = results.stream().noneMatch(PathPing::isAnswered);
+whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules()); } }); }
 
   @Override
   public void onProblems(Consumer<SortedMap<String, String>> listener) {
@@ -251,8 +249,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     Runnable served =
         () -> {
           serviceProblems = services.serve(table);
-          plain.follow(table);
-          whenDone.run();
+          plain.follow(table); whenDone.run();
+if (!peers(before).containsAll(peers(table))) {
+// The deployment that has brought a new peer is waiting to learn whether its path works.
+startPings(); }
           var ready = waiting.stream().filter(each -> isKnown(each.task())).toList();
           waiting.removeAll(ready);
           ready.forEach(each -> completeJoin(each.task(), each.result()));
@@ -268,7 +268,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     }
   }
 
-  private static boolean needsSameDevices(OverlayTable one, OverlayTable other) {
+  private static List<String> peers(OverlayTable table) {
+return table.networks().stream().flatMap(network -> network.members().stream().map(it -> it.nodeId() + " " + network.settings().isEncrypted())).distinct().toList(); }
+
+private static boolean needsSameDevices(OverlayTable one, OverlayTable other) {
     return one.nodes().equals(other.nodes())
         && one.networks().size() == other.networks().size()
         && one.networks().stream()
