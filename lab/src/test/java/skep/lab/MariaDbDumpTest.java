@@ -189,7 +189,10 @@ final class MariaDbDumpTest {
     shop.type("echo s >token; sed -i 's,/srv/repo,/srv/staging,' compose.yaml").ok();
     shop.type("skep up -q -p staging").ok();
 
-    assertThat(shop.type("skep volume restore --confirm staging_data --from shop_data staging_data 2>&1").ok())
+    assertThat(
+            shop.type(
+                    "skep volume restore --confirm staging_data --from shop_data staging_data 2>&1")
+                .ok())
         .contains("container of staging_db");
 
     var count = "skep exec staging_db mariadb -Ne 'select count(*) from shop.orders'";

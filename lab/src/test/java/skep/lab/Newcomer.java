@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 final class Newcomer {
   static final Duration SOON = Duration.ofMinutes(2);
 
-  private static final Pattern ASKS =
-      Pattern.compile("^(skep (bootstrap \\w+|swarm recover))");
-private static final Pattern ASKS_FOR_VOLUME = Pattern.compile("^skep volume (?:promote|restore) (?:--\\S+ \\S+ )*(\\S+)");
+  private static final Pattern ASKS = Pattern.compile("^(skep (bootstrap \\w+|swarm recover))");
+  private static final Pattern ASKS_FOR_VOLUME =
+      Pattern.compile("^skep volume (?:promote|restore) (?:--\\S+ \\S+ )*(\\S+)");
 
   private final Operator operator;
   private final Lab lab;
@@ -88,7 +88,7 @@ private static final Pattern ASKS_FOR_VOLUME = Pattern.compile("^skep volume (?:
   /// The result has both streams as its output.
   Result types(String written) {
     var agreed = ASKS.matcher(substituted(written)).replaceFirst("$1 --yes");
-var line = ASKS_FOR_VOLUME.matcher(agreed).replaceFirst("$0 --confirm $1");
+    var line = ASKS_FOR_VOLUME.matcher(agreed).replaceFirst("$0 --confirm $1");
     var engine = "DOCKER_HOST=unix://" + laptop.root().resolve("run/docker.sock");
     var script =
         "exec 2>&1; export HOME=%s; cd ~/shop; skep() { %s \"$@\"; }; %s"

@@ -34,7 +34,10 @@ record BlockedPaths(
       }
       for (var peer : history.silentRounds().keySet()) {
         boolean isLost = history.hasLost(peer) && history(peer).hasLost(id);
-if (id.compareTo(peer) < 0 && !isIsolated(id) && !isIsolated(peer) && (isLost || hasNeverWorked(id, peer))) {
+        if (id.compareTo(peer) < 0
+            && !isIsolated(id)
+            && !isIsolated(peer)
+            && (isLost || hasNeverWorked(id, peer))) {
           problems.addAll(problems(List.of(id, peer)));
         }
       }
@@ -42,18 +45,23 @@ if (id.compareTo(peer) < 0 && !isIsolated(id) && !isIsolated(peer) && (isLost ||
     return problems;
   }
 
-  private PathHistory history(String nodeId) { return histories.getOrDefault(nodeId, PathHistory.NONE); }
+  private PathHistory history(String nodeId) {
+    return histories.getOrDefault(nodeId, PathHistory.NONE);
+  }
 
-private boolean isIsolated(String nodeId) {
-var missed = history(nodeId).missed();
-return history(nodeId).isIsolated() || (missed.size() > 1 && missed.stream().anyMatch(peer -> hasNeverWorked(nodeId, peer))); }
+  private boolean isIsolated(String nodeId) {
+    var missed = history(nodeId).missed();
+    return history(nodeId).isIsolated()
+        || (missed.size() > 1 && missed.stream().anyMatch(peer -> hasNeverWorked(nodeId, peer)));
+  }
 
-/// A path that has never worked is blocked after one round, so that a project's first deployment
-/// learns of it. Both ends have reported, so neither is dead or still building the network.
-private boolean hasNeverWorked(String one, String other) {
-return history(one).hasNeverReached(other) && history(other).hasNeverReached(one); }
+  /// A path that has never worked is blocked after one round, so that a project's first deployment
+  /// learns of it. Both ends have reported, so neither is dead or still building the network.
+  private boolean hasNeverWorked(String one, String other) {
+    return history(one).hasNeverReached(other) && history(other).hasNeverReached(one);
+  }
 
-/// Returns a problem for each network that contains all nodes in `ends` and has more than one
+  /// Returns a problem for each network that contains all nodes in `ends` and has more than one
   /// node.
   private List<NetworkProblem> problems(List<String> ends) {
     var name = name(ends.getFirst());

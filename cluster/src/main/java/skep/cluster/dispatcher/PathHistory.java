@@ -15,8 +15,12 @@ import skep.core.overlay.table.PathPing;
 ///   rounds in which it was silent
 /// @param reached the peers that have ever answered
 record PathHistory(
-    int failedRounds, SortedSet<String> missed, SortedMap<String, Integer> silentRounds, SortedSet<String> reached) {
-  static final PathHistory NONE = new PathHistory(0, new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
+    int failedRounds,
+    SortedSet<String> missed,
+    SortedMap<String, Integer> silentRounds,
+    SortedSet<String> reached) {
+  static final PathHistory NONE =
+      new PathHistory(0, new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
 
   /// The number of failed rounds after which a path counts as blocked. Rounds are 10 s apart, so a
   /// dead host loses its session first, and pings to that host are then ignored.
@@ -26,7 +30,10 @@ record PathHistory(
   PathHistory after(List<PathPing> pings) {
     var silent = new TreeMap<String, Integer>();
     var answered = new TreeSet<>(reached);
-for (var ping : pings) { if (ping.isAnswered()) { answered.add(ping.peerId()); } else {
+    for (var ping : pings) {
+      if (ping.isAnswered()) {
+        answered.add(ping.peerId());
+      } else {
         silent.put(ping.peerId(), silentRounds.getOrDefault(ping.peerId(), 0) + 1);
       }
     }
@@ -45,8 +52,12 @@ for (var ping : pings) { if (ping.isAnswered()) { answered.add(ping.peerId()); }
   }
 
   /// Whether the peer has been silent for so long that its path counts as blocked.
-boolean hasLost(String peerId) { return silentRounds.getOrDefault(peerId, 0) >= BLOCKED_ROUNDS; }
+  boolean hasLost(String peerId) {
+    return silentRounds.getOrDefault(peerId, 0) >= BLOCKED_ROUNDS;
+  }
 
-/// Whether the peer was silent in the last round, and has never answered.
-boolean hasNeverReached(String peerId) { return silentRounds.containsKey(peerId) && !reached.contains(peerId); }
+  /// Whether the peer was silent in the last round, and has never answered.
+  boolean hasNeverReached(String peerId) {
+    return silentRounds.containsKey(peerId) && !reached.contains(peerId);
+  }
 }

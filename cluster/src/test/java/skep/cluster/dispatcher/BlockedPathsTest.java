@@ -36,19 +36,28 @@ class BlockedPathsTest {
     network = cluster.state().all(Network.KIND).firstKey();
     publisher.restart(cluster.state());
     NODES.forEach(this::connect);
-rounds(1, (_, _) -> false); }
+    rounds(1, (_, _) -> false);
+  }
 
-@Test void a_path_that_has_never_worked_is_a_problem_after_one_round() {
-NODES.forEach(this::connect);
-assertThat(rounds(1, (from, to) -> from.equals("n1") || to.equals("n1"))).containsExactly("no packet passes between n1 and the other nodes, probably because 4789/udp is blocked");
+  @Test
+  void a_path_that_has_never_worked_is_a_problem_after_one_round() {
+    NODES.forEach(this::connect);
+    assertThat(rounds(1, (from, to) -> from.equals("n1") || to.equals("n1")))
+        .containsExactly(
+            "no packet passes between n1 and the other nodes, probably because 4789/udp is blocked");
 
-NODES.forEach(this::connect);
-assertThat(rounds(1, (from, to) -> !from.equals("n1") && !to.equals("n1"))).containsExactly("no packet passes between n2 and n3, probably because 4789/udp is blocked"); }
+    NODES.forEach(this::connect);
+    assertThat(rounds(1, (from, to) -> !from.equals("n1") && !to.equals("n1")))
+        .containsExactly(
+            "no packet passes between n2 and n3, probably because 4789/udp is blocked");
+  }
 
-@Test void a_node_that_builds_a_new_network_before_its_peers_raises_no_alarm() {
-NODES.forEach(this::connect);
+  @Test
+  void a_node_that_builds_a_new_network_before_its_peers_raises_no_alarm() {
+    NODES.forEach(this::connect);
 
-assertThat(rounds(1, (from, _) -> from.equals("n1"))).isEmpty(); }
+    assertThat(rounds(1, (from, _) -> from.equals("n1"))).isEmpty();
+  }
 
   private static boolean hasN3(String from, String to) {
     return from.equals("n3") || to.equals("n3");

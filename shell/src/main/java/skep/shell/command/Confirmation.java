@@ -56,7 +56,11 @@ public final class Confirmation {
     Predicate<String> isName = typed -> typed.equals(name) || List.of(aliases).contains(typed);
     if (arguments.has("--confirm")) {
       if (!isName.test(arguments.text("--confirm"))) {
-        throw new UserError(Exit.NEEDS_CONFIRMATION, "\"%s\" is not the name of this %s; nothing was changed".formatted(arguments.text("--confirm"), what), "this %s is named %s".formatted(what, name));
+        throw new UserError(
+            Exit.NEEDS_CONFIRMATION,
+            "\"%s\" is not the name of this %s; nothing was changed"
+                .formatted(arguments.text("--confirm"), what),
+            "this %s is named %s".formatted(what, name));
       }
       return;
     }
@@ -85,8 +89,6 @@ public final class Confirmation {
       throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", hint);
     }
   }
-
-  
 
   public static OriginOptions ofOrigin(CommandContext context, Arguments arguments) {
     var environment = context.environment();

@@ -224,7 +224,7 @@ public final class ShortNames {
       var full =
           kind == NameKind.SERVICE ? StackSpecs.serviceName(stack, word) : stack + "_" + word;
       if (kind.isInProjects() && kind.exists(context, full)) {
-        boolean deletes = NameSlots.deletes(arguments.command()) ;
+        boolean deletes = NameSlots.deletes(arguments.command());
         if (deletes || arguments.command().projectUse() == ProjectUse.NONE) {
           throw new UserError(
               Exit.NOT_FOUND,
@@ -262,8 +262,6 @@ public final class ShortNames {
         .filter(found -> takesTasks || found.isWholeService())
         .map(NamedContainer::name);
   }
-
-  
 
   private String hint() {
     if (unknown.isEmpty()) {

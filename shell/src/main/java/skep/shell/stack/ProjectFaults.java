@@ -20,7 +20,7 @@ import skep.text.Failures;
 /// roll back.
 public final class ProjectFaults {
   /// Nodes report on ports and firewalls shortly after a change, and ping again within 12 s, so a
-/// fault must last this long.
+  /// fault must last this long.
   private static final int SETTLING_SECONDS = 15;
 
   private ProjectFaults() {}

@@ -322,7 +322,10 @@ public final class VolumeCommands {
             context,
             List.of(name),
             (known, home) -> !home.nodeId().equals(node.id()) && isGivenUp(known, home, service));
-    if (startsEmpty || !left.isEmpty()) { fence.announce(); Confirmation.byName(context, arguments, "volume", name); }
+    if (startsEmpty || !left.isEmpty()) {
+      fence.announce();
+      Confirmation.byName(context, arguments, "volume", name);
+    }
     fence.send(choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
     client.reportOldCopies(List.of(name));

@@ -131,7 +131,7 @@ final class VolumeRestore {
   }
 
   private Exit fromArchive(String file) {
-    if (file.equals("-") && !arguments.has("--confirm") ) {
+    if (file.equals("-") && !arguments.has("--confirm")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "stdin carries the backup, so there is no way to ask; " + UNCHANGED,

@@ -135,7 +135,8 @@ final class MemberDataTest {
       assertThat(db.skep(move).exits(4).err())
           .contains("is on node2, which is down", "not even with --ignore-clusters");
     }
-    assertThat(db.skep("volume home %s node3 --empty --confirm %1$s".formatted(lost)).exits(4).err())
+    assertThat(
+            db.skep("volume home %s node3 --empty --confirm %1$s".formatted(lost)).exits(4).err())
         .contains("node3 has another member");
     assertThat(db.members()).isEqualTo(others);
   }

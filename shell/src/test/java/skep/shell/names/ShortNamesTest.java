@@ -129,8 +129,6 @@ final class ShortNamesTest {
     }
   }
 
-  
-
   /// A new word here must be no name of a project's object, or `NameSlots` must learn it.
   @Test
   void other_words_of_usage_lines_name_nothing_in_a_project() {

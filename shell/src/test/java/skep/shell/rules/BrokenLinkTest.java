@@ -179,7 +179,8 @@ final class BrokenLinkTest {
     assertThat(shop.await(ProblemKind.NODE_DOWN).steps()).isEmpty();
     assertThat(shop.printed("status", "swarm transfer-leader")).matches(".* node[23]");
 
-    assertThat(on(1, "volume home shop_data node1 --empty --confirm shop_data")).contains("may be writing");
+    assertThat(on(1, "volume home shop_data node1 --empty --confirm shop_data"))
+        .contains("may be writing");
     assertThat(on(1, "node rm node" + home)).contains("still runs behind a broken link");
 
     isolate(home);

@@ -104,7 +104,8 @@ final class DivergedDataTest {
       hosts.killHost(2);
       hosts.await("node2 is down", () -> hosts.skep("node ls").out().contains("Down"));
 
-      var restore = hosts.skep("volume restore --confirm orders --node node1 orders " + archive).exits(0);
+      var restore =
+          hosts.skep("volume restore --confirm orders --node node1 orders " + archive).exits(0);
       hosts.startDaemon(2);
 
       hosts.await(
@@ -133,7 +134,8 @@ final class DivergedDataTest {
       hosts.killHost(2);
       hosts.await("node2 is down", () -> hosts.skep("node ls").out().contains("Down"));
 
-      var restore = hosts.skep("volume restore --confirm orders --node node1 orders " + archive).exits(0);
+      var restore =
+          hosts.skep("volume restore --confirm orders --node node1 orders " + archive).exits(0);
       hosts.await(
           "a new copy", () -> hosts.skep("volume inspect --pretty orders").out().contains(" old;"));
 
@@ -204,7 +206,8 @@ final class DivergedDataTest {
       postdate(archive);
       hosts.killHost(2);
 
-      var restore = hosts.skep("volume restore --confirm orders --node node3 orders " + archive).exits(0);
+      var restore =
+          hosts.skep("volume restore --confirm orders --node node3 orders " + archive).exits(0);
 
       assertThat(restore.err())
           .doesNotContain("standby copy", "diverged copy on node1")

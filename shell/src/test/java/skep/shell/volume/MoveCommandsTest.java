@@ -112,7 +112,8 @@ final class MoveCommandsTest {
     assertThat(skep("volume inspect --pretty shop_data").out())
         .containsPattern("Standby: +node., .* old; every 1h0m0s");
     assertThat(skep("service why shop_db").out()).contains("standby copy: node");
-    assertThat(skep("volume promote --confirm shop_data shop_data").exits(4).err()).contains("loses nothing");
+    assertThat(skep("volume promote --confirm shop_data shop_data").exits(4).err())
+        .contains("loses nothing");
     assertThat(skep("volume update --standby 1s shop_data").exits(2).err())
         .contains("for --standby");
     skep("volume update --standby off shop_data").exits(0).complains("");

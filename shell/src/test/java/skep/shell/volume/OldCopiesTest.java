@@ -83,7 +83,7 @@ final class OldCopiesTest {
     var archive = directory.resolve("orders.tar");
     swarm.skep("volume backup orders " + archive).exits(0);
     swarm.skep("volume restore --yes orders " + archive).exits(9);
-swarm.skep("volume restore --confirm orders orders " + archive).exits(0);
+    swarm.skep("volume restore --confirm orders orders " + archive).exits(0);
     swarm.skep("volume home --empty --confirm orders orders node1").exits(0);
     awaitList("node3 set-aside true\nnode3 set-aside true");
     var pruned = swarm.skep("volume prune -f").exits(0).prints("nothing to delete\n");
@@ -134,7 +134,7 @@ swarm.skep("volume restore --confirm orders orders " + archive).exits(0);
     swarm.killHost(2);
     swarm.await("node2 is down", () -> swarm.skep("node ls").out().contains("Down"));
     swarm.skep("volume promote --yes orders").exits(9);
-swarm.skep("volume promote --confirm orders orders").exits(0);
+    swarm.skep("volume promote --confirm orders orders").exits(0);
 
     awaitList("node2 diverged true");
     assertThat(swarm.skep("volume old-copies orders").out()).contains("when that node is back");

@@ -231,12 +231,17 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   }
 
   private void startPings() {
-var now = table;
-Thread.ofVirtual().name("skep-pings").start(() -> {
-var results = pings.stream().flatMap(each -> each.round(now).stream()).toList();
-if (!results.isEmpty()) {
-boolean isSilent = results.stream().noneMatch(PathPing::isAnswered);
-whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules()); } }); }
+    var now = table;
+    Thread.ofVirtual()
+        .name("skep-pings")
+        .start(() -> {
+          var results = pings.stream().flatMap(each -> each.round(now).stream()).toList();
+          if (!results.isEmpty()) {
+            boolean isSilent = results.stream().noneMatch(PathPing::isAnswered);
+            whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules());
+          }
+        });
+  }
 
   @Override
   public void onProblems(Consumer<SortedMap<String, String>> listener) {
@@ -249,10 +254,13 @@ whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules()); } });
     Runnable served =
         () -> {
           serviceProblems = services.serve(table);
-          plain.follow(table); whenDone.run();
-if (!peers(before).containsAll(peers(table))) {
-// The deployment that has brought a new peer is waiting to learn whether its path works.
-startPings(); }
+          plain.follow(table);
+          whenDone.run();
+          if (!peers(before).containsAll(peers(table))) {
+            // The deployment that has brought a new peer is waiting to learn whether its path
+            // works.
+            startPings();
+          }
           var ready = waiting.stream().filter(each -> isKnown(each.task())).toList();
           waiting.removeAll(ready);
           ready.forEach(each -> completeJoin(each.task(), each.result()));
@@ -269,9 +277,15 @@ startPings(); }
   }
 
   private static List<String> peers(OverlayTable table) {
-return table.networks().stream().flatMap(network -> network.members().stream().map(it -> it.nodeId() + " " + network.settings().isEncrypted())).distinct().toList(); }
+    return table.networks().stream()
+        .flatMap(network ->
+            network.members().stream()
+                .map(it -> it.nodeId() + " " + network.settings().isEncrypted()))
+        .distinct()
+        .toList();
+  }
 
-private static boolean needsSameDevices(OverlayTable one, OverlayTable other) {
+  private static boolean needsSameDevices(OverlayTable one, OverlayTable other) {
     return one.nodes().equals(other.nodes())
         && one.networks().size() == other.networks().size()
         && one.networks().stream()
