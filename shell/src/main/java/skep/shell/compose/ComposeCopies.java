@@ -37,7 +37,7 @@ record ComposeCopies(ComposeStack stack) {
   static Command replaceCommand() {
     return Command.of("compose replace", "Replace the data of writable directories with those here")
         .takes(Positionals.some("PATH [PATH...]"))
-        .flags(Confirmation.confirm("project"))
+        .flags(Confirmation.confirm("project"), Confirmation.YES_EXCEPT_DATA)
         .examples("skep compose replace ./db")
         .deploysProject()
         .runs((context, arguments) -> open(context, arguments).replace());

@@ -65,7 +65,7 @@ final class MoveCommands {
             DETACH,
             FORMAT,
             FROM,
-            TIMEOUT)
+            TIMEOUT, Confirmation.YES_EXCEPT_DATA)
         .examples("skep volume promote pgdata")
         .dryRun()
         .changesProject()

@@ -124,7 +124,7 @@ final class DisasterRoadsTest {
           () -> skep(swarm, "volume inspect shop_data").out().contains("AsOf"));
       swarm.killHost(2);
 
-      obeyRefusal(swarm, "its standby copy is newer", " --yes");
+      obeyRefusal(swarm, "its standby copy is newer", " --confirm shop_data");
       skep(swarm, "up --restore").exits(0);
 
       assertThat(swarm.awaitContainer("shop_db", List.of(old)).file("/data/rows"))

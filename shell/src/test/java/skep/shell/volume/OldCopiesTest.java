@@ -118,7 +118,7 @@ final class OldCopiesTest {
     assertThat(list("{{.Node}} {{.Kind}} {{.MayHoldOnlyWrites}}"))
         .isEqualTo("node2 set-aside true");
     assertThat(saved()).contains("second");
-    type("Use", " --yes");
+    type("Use", " --confirm orders");
     awaitRows("second");
     type("Delete", " --yes");
     awaitList("");
