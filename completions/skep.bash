@@ -300,7 +300,7 @@ _skep() {
     takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose replace')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose restart')
@@ -783,7 +783,7 @@ _skep() {
     takes=' --driver -d --label --node --opt -o --availability --group --limit-bytes --required-bytes --scope --secret --sharing --topology-preferred --topology-required --type '
     ;;
   'volume home')
-    flags='--confirm --dry-run --empty --service --help'
+    flags='--confirm --dry-run --empty --service --yes -y --help'
     takes=' --confirm --service '
     ;;
   'volume inspect')
@@ -803,7 +803,7 @@ _skep() {
     takes=' --format '
     ;;
   'volume promote')
-    flags='--confirm --copy --detach -d --dry-run --format --from --no-wait --timeout --help'
+    flags='--confirm --copy --detach -d --dry-run --format --from --no-wait --timeout --yes -y --help'
     takes=' --confirm --copy --format --from --timeout '
     ;;
   'volume prune')
@@ -816,7 +816,7 @@ _skep() {
     stops='1'
     ;;
   'volume restore')
-    flags='--confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret --help'
+    flags='--confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret --yes -y --help'
     takes=' --confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret '
     ;;
   'volume rm')

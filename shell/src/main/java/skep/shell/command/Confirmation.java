@@ -30,7 +30,9 @@ public final class Confirmation {
   public static final Option YES = flag("--yes", "-y", "Do not ask for confirmation").situational();
 
   /// For a command that asks [#byName].
-  public static final Option YES_EXCEPT_DATA = flag("--yes", "-y", "Do not ask about the project's directory; data needs --confirm").situational();
+  public static final Option YES_EXCEPT_DATA =
+      flag("--yes", "-y", "Do not ask about the project's directory; data needs --confirm")
+          .situational();
 
   private Confirmation() {}
 

@@ -65,7 +65,8 @@ final class MoveCommands {
             DETACH,
             FORMAT,
             FROM,
-            TIMEOUT, Confirmation.YES_EXCEPT_DATA)
+            TIMEOUT,
+            Confirmation.YES_EXCEPT_DATA)
         .examples("skep volume promote pgdata")
         .dryRun()
         .changesProject()

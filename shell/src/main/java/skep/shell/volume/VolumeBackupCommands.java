@@ -106,7 +106,8 @@ public final class VolumeBackupCommands {
                         "Restore only this volume of the backup (default: all, under their names)"),
                     value("--node", "string", "Node that gets the data (default: the home)"),
                     value("--output", "-o", "FILE|-", "Write a dump here, and change nothing"),
-                    value("--snapshot", "ID", "Snapshot of the repository (default: the newest)"), Confirmation.YES_EXCEPT_DATA))
+                    value("--snapshot", "ID", "Snapshot of the repository (default: the newest)"),
+                    Confirmation.YES_EXCEPT_DATA))
             .examples(
                 "skep volume restore pgdata pgdata.tar",
                 "skep volume restore --snapshot 1a2b3c4d pgdata",

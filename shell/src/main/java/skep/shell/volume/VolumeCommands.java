@@ -68,7 +68,8 @@ public final class VolumeCommands {
                 Confirmation.confirm("volume"),
                 flag(
                     "--empty", "", "Start without the data on a node that has no copy; asks first"),
-                value("--service", "string", "Whose home changes, if the volume has several"), Confirmation.YES_EXCEPT_DATA)
+                value("--service", "string", "Whose home changes, if the volume has several"),
+                Confirmation.YES_EXCEPT_DATA)
             .examples("skep volume home pgdata n2", "skep volume home pgdata n3 --empty")
             .dryRun()
             .changesProject()
