@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class BlockedFromTheStartTest {
   private static final String RULE = "INPUT -p udp --dport 4789 -j DROP";
-  private static final String UP = "cd /srv/shop; skep up 2>&1; echo exit $?";
+  private static final String UP = "cd /srv/shop; skep up 2>&1 || echo exit $?";
 
   @AutoClose private final BareHosts hosts = BareHosts.many(2);
 
@@ -41,6 +41,6 @@ final class BlockedFromTheStartTest {
         .doesNotContain("is up");
 
     hosts.sh(2, "iptables -D " + RULE);
-    assertThat(hosts.sh(1, UP)).contains("exit 0");
+    assertThat(hosts.sh(1, UP)).contains("shop is ").doesNotContain("exit");
   }
 }
