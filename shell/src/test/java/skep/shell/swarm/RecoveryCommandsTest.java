@@ -116,7 +116,10 @@ class RecoveryCommandsTest {
             "--confirm prod",
             List.of(),
             9,
-            "error: \"prod\" is not the name of this swarm; nothing was changed\n"),
+            """
+            error: "prod" is not the name of this swarm; nothing was changed
+            hint:  this swarm is named default
+            """),
         new Answer(
             "",
             List.of(),
