@@ -33,7 +33,7 @@ class UserSimulationTest {
   ///
   /// In the seeds that end in 1 or 6, users mostly change images by command.
   private static final List<Long> SEEDS =
-      List.of(156L, 111L, 166L, 186L, 200L, 207L, 222L, 232L, 520L, 1003L);
+      List.of(156L, 111L, 166L, 186L, 200L, 204L, 205L, 207L, 222L, 228L, 232L, 520L, 1003L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
