@@ -11,6 +11,8 @@ import skep.model.ClusterObject.Version;
 import skep.model.NodeDescription.TlsInfo;
 
 /// The swarm itself; there is exactly one object of this kind.
+///
+/// @param storedTunnelUse skep's field, see [#tunnelUse]; absent in swarms of earlier versions
 @Json
 @RecordBuilder
 public record Cluster(
@@ -24,7 +26,8 @@ public record Cluster(
     @Json.Property("JoinTokens") Optional<JoinTokens> joinTokens,
     @Json.Property("DefaultAddrPool") List<String> addressPool,
     @Json.Property("SubnetSize") int subnetSize,
-    @Json.Property("DataPathPort") int dataPathPort)
+    @Json.Property("DataPathPort") int dataPathPort,
+    @Json.Property("SkepTunnelUse") Optional<TunnelUse> storedTunnelUse)
     implements ClusterObject, ClusterBuilder.With {
   public static final ObjectKind<Cluster> KIND =
       new ObjectKind<>("Cluster", "CLUSTER", Cluster.class, Access.NONE);
@@ -45,6 +48,24 @@ public record Cluster(
     addressPool = Fields.list(addressPool).isEmpty() ? DEFAULT_POOL : Fields.list(addressPool);
     subnetSize = subnetSize == 0 ? 24 : subnetSize;
     dataPathPort = dataPathPort == 0 ? DEFAULT_PORT : dataPathPort;
+    storedTunnelUse = Fields.option(storedTunnelUse);
+  }
+
+  /// What is encrypted between the nodes now. It is less than [ClusterSpec#wantedTunnelUse] until
+  /// the nodes have tested the tunnel.
+  public TunnelUse tunnelUse() {
+    return storedTunnelUse
+        .or(() -> spec.encryptPorts().map(isOn -> isOn ? TunnelUse.PORTS : TunnelUse.IDLE))
+        .orElse(TunnelUse.NONE);
+  }
+
+  public Cluster withTunnelUse(TunnelUse use) {
+    return use == tunnelUse() ? this : withStoredTunnelUse(Optional.of(use));
+  }
+
+  @Override
+  public Feature feature() {
+    return storedTunnelUse.isPresent() ? Feature.TUNNEL : Feature.NONE;
   }
 
   public Cluster withPool(AddressPool pool) {

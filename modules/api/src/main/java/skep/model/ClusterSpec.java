@@ -21,9 +21,8 @@ import java.util.TreeMap;
 /// @param metricsAddress skep's field, a `MetricsAddress` on every node; absent: none
 /// @param webhook skep's field, receiver of notices as {@link Webhook#shown}; a request may have
 ///   another whole address, which is stored apart; absent: none
-/// @param encryptPorts skep's field, whether connections from one node to a task on another go
-///   through the nodes' tunnels; false: the tunnels stay for those that are open; absent: there are
-///   none
+/// @param encryptPorts skep's field; true: connections to the tasks of published ports and routes
+///   are encrypted even if [#ENCRYPT_LABEL] turns encryption off
 @Json
 @RecordBuilder
 public record ClusterSpec(
@@ -42,6 +41,11 @@ public record ClusterSpec(
     @Json.Property("SkepWebhook") Optional<String> webhook,
     @Json.Property("SkepEncryptPorts") Optional<Boolean> encryptPorts)
     implements ClusterSpecBuilder.With {
+
+  /// The label that turns encryption between the nodes off, with the value `false`. The setting is
+  /// a label because the previous release stores labels, so an upgrade can set it before any
+  /// switch.
+  public static final String ENCRYPT_LABEL = "skep.encrypt";
 
   public ClusterSpec {
     name = Fields.or(name, "default");
@@ -69,6 +73,14 @@ public record ClusterSpec(
     return withOrchestration(new OrchestrationConfig(Optional.of(orchestration.historyLimit())))
         .withDispatcher(new DispatcherConfig(Optional.of(dispatcher.heartbeat())))
         .withCaConfig(caConfig.withExpiry(caConfig.expiry()));
+  }
+
+  /// What these settings ask to be encrypted between the nodes; see [Cluster#tunnelUse].
+  public TunnelUse wantedTunnelUse() {
+    if (!"false".equals(labels.get(ENCRYPT_LABEL))) {
+      return TunnelUse.ALL;
+    }
+    return encryptPorts.orElse(false) ? TunnelUse.PORTS : TunnelUse.NONE;
   }
 
   /// Access of workers to the swarm's API.

@@ -24,4 +24,7 @@ public record Feature(String name, int level) {
 
   /// A secret or config has a [DataRotation].
   public static final Feature ROTATIONS = new Feature("keeping data that a command has set", LEVEL);
+
+  /// The swarm records its [TunnelUse].
+  public static final Feature TUNNEL = new Feature("encryption between the nodes", LEVEL);
 }

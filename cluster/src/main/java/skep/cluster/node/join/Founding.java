@@ -119,7 +119,8 @@ public record Founding(
                     JoinToken.random(root.digest(), random).text())),
             pool.ranges(),
             pool.subnetSize(),
-            request.dataPathPort());
+            request.dataPathPort(),
+            Optional.of(spec.wantedTunnelUse()));
     var unlockKey = isLocked ? UnlockKey.random().text() : "";
     var key = RootKey.first(now, root.certificatePem(), root.keyPem(), unlockKey);
     var node =

@@ -20,6 +20,7 @@ class KnownLabelTest {
       List.of(
           "skep.built-for",
           "skep.conf",
+          "skep.encrypt",
           "skep.json",
           "skep.json.tmp",
           "skep.sock",

@@ -1,0 +1,27 @@
+package skep.model;
+
+import io.avaje.jsonb.Json;
+import java.util.Locale;
+
+/// What goes through the WireGuard tunnel between the nodes. Each value includes those before it.
+public enum TunnelUse {
+  /// Only networks that were created with the option `encrypted`, between their members.
+  NONE,
+  /// The tunnel connects all nodes, but new connections do not use it. It is being tested, or it
+  /// stays for the connections that were open when encryption was turned off.
+  IDLE,
+  /// Connections to the tasks of published ports and routes.
+  PORTS,
+  /// All overlay networks too.
+  ALL;
+
+  public boolean includes(TunnelUse other) {
+    return compareTo(other) >= 0;
+  }
+
+  /// The name in JSON.
+  @Json.Value
+  public String wire() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
