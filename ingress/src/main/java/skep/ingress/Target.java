@@ -38,7 +38,7 @@ public final class Target {
             InetAddress.ofLiteral(backend.addressFrom(node)), backend.portFrom(node));
     this.isLocal = backend.isOn(node) && !backend.localAddress().isEmpty();
     this.ip = address.getAddress().getAddress();
-    this.nodeAddress = backend.address();
+    this.nodeAddress = backend.nodeAddress();
     this.source = isLocal ? backend.source() : ClientAddress.GATEWAY;
   }
 
@@ -52,7 +52,7 @@ public final class Target {
     return source;
   }
 
-  /// The address at which other nodes reach its node.
+  /// The address of its node in the swarm.
   public String nodeAddress() {
     return nodeAddress;
   }

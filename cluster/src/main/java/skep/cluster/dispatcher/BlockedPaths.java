@@ -1,5 +1,10 @@
 package skep.cluster.dispatcher;
 
+import skep.core.overlay.table.OverlayTable;
+import skep.core.routing.IngressRouter;
+import skep.model.TunnelUse;
+import skep.model.Cluster;
+import java.util.LinkedHashMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,38 +67,49 @@ record BlockedPaths(
   }
 
   /// Returns a problem for each network that contains all nodes in `ends` and has more than one
-  /// node.
+  /// node, and one for published ports and routes if they use the tunnel.
   private List<NetworkProblem> problems(List<String> ends) {
     var name = name(ends.getFirst());
     var other = ends.size() > 1 ? name(ends.getLast()) : "the other nodes";
     var withoutRules = ends.stream().filter(flushed::contains).map(this::name).findFirst();
-    var problems = new ArrayList<NetworkProblem>();
+    int port = isEncrypted ? Tunnel.PORT : state.cluster().map(Cluster::dataPathPort).orElse(OverlayTable.EMPTY.vxlanPort());
+    var text =
+        "no packet passes between %s and %s, probably because %s"
+            .formatted(
+                name,
+                other,
+                withoutRules
+                    .map(it -> "Docker's firewall rules are missing on " + it)
+                    .orElse(port + "/udp is blocked"));
+    var users = new LinkedHashMap<String, List<String>>();
     for (var network : state.all(Network.KIND).values()) {
       var members = network.members().keySet();
-      if (network.isEncrypted() == isEncrypted && members.size() > 1 && members.containsAll(ends)) {
-        int port =
-            isEncrypted
-                ? Tunnel.PORT
-                : OverlayRouter.network(state, network, List.of()).settings().port();
-        var text =
-            "no packet passes between %s and %s, probably because %s"
-                .formatted(
-                    name,
-                    other,
-                    withoutRules
-                        .map(it -> "Docker's firewall rules are missing on " + it)
-                        .orElse(port + "/udp is blocked"));
-        problems.add(
-            new NetworkProblem(
-                ends.getFirst(),
-                name,
-                network.name(),
-                text,
-                fix(withoutRules, port),
-                users(network, ends)));
+      if (state.encrypts(network) == isEncrypted && members.size() > 1 && members.containsAll(ends)) {
+        users.put(network.name(), users(network, ends));
       }
     }
-    return problems;
+    if (isEncrypted && withoutRules.isEmpty() && state.usesTunnel(TunnelUse.PORTS)) {
+      users.put(Network.INGRESS, publishers(ends));
+    }
+    return users.entrySet().stream()
+        .map(each -> new NetworkProblem(ends.getFirst(), name, each.getKey(), text, fix(withoutRules, port), each.getValue()))
+        .toList();
+  }
+
+  /// Returns the names of the services with a port or a route whose tasks all run on one of `ends`.
+  private List<String> publishers(List<String> ends) {
+    return state.services().values().stream()
+        .filter(service -> {
+          var nodes =
+              state.tasksOfService(service.id()).values().stream()
+                  .filter(task -> task.isLive() && IngressRouter.isReached(task))
+                  .flatMap(task -> task.nodeId().stream())
+                  .distinct()
+                  .toList();
+          return nodes.size() == 1 && ends.containsAll(nodes);
+        })
+        .map(Service::name)
+        .toList();
   }
 
   private static String fix(Optional<String> withoutRules, int port) {

@@ -1,5 +1,6 @@
 package skep.cluster.dispatcher;
 
+import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,9 @@ final class IngressFeed {
 
   /// Marks the services that `batch` may have changed.
   void touch(ClusterState before, ClusterState after, Batch batch) {
+    if (before.usesTunnel(TunnelUse.PORTS) != after.usesTunnel(TunnelUse.PORTS)) {
+      touched.addAll(after.services().keySet());
+    }
     for (var action : batch.actions()) {
       switch (after.subject(action, before).orElse(null)) {
         case Task task -> touched.add(task.serviceId());
@@ -84,8 +88,6 @@ final class IngressFeed {
         case Canary canary -> touched.add(canary.id());
         case Trial trial -> touched.add(trial.id());
         case Middleware _, Maintenance _, Config _ -> touched.addAll(after.services().keySet());
-        case Cluster _ when before.encryptsPorts() != after.encryptsPorts() ->
-            touched.addAll(after.services().keySet());
         case Node node when !isSame(before.node(node.id()), after.node(node.id())) ->
             after.tasksOfNode(node.id()).values().forEach(task -> touched.add(task.serviceId()));
         case null, default -> {}
@@ -97,9 +99,6 @@ final class IngressFeed {
   private static boolean isSame(Optional<Node> before, Optional<Node> after) {
     return before.map(Node::status).equals(after.map(Node::status))
         && before.map(Node::number).equals(after.map(Node::number))
-        && before
-            .map(node -> node.description().tunnelObstacle())
-            .equals(after.map(node -> node.description().tunnelObstacle()))
         && before.flatMap(Node::managerStatus).equals(after.flatMap(Node::managerStatus));
   }
 

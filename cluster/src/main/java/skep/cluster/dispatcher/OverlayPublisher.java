@@ -1,5 +1,6 @@
 package skep.cluster.dispatcher;
 
+import skep.core.overlay.table.TunnelSwitch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -117,8 +118,8 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
     var node = nodes.get(nodeId);
     return node != null
         && node.served > 0
-        && !node.problems.containsKey(ping.networkId())
-        && state.node(nodeId).filter(it -> NodeAbility.of(it).takesWork()).isPresent();
+        && (ping.networkId().isEmpty() || !node.problems.containsKey(ping.networkId()))
+        && state.node(nodeId).filter(it -> NodeAbility.of(it).takesWork()).filter(it -> !ping.isEncrypted() || TunnelSwitch.lackOf(it).isEmpty()).isPresent();
   }
 
   /// Returns the problems that the nodes last reported for existing networks, followed by the

@@ -608,11 +608,9 @@ final class Membership {
     var ingress = settings.ingress().apply(identity.nodeId());
     ingress.sealWith(keys());
     var engine = settings.engine().apply(identity.clusterId());
-    return new AgentRuntime.Means(
-        engine,
-        settings.dialer(),
-        ingress,
-        settings.overlay().apply(engine, identity.nodeId()),
+    var overlay = settings.overlay().apply(engine, identity.nodeId());
+    overlay.sealWith(keys());
+    return new AgentRuntime.Means(engine, settings.dialer(), ingress, overlay,
         settings.copier());
   }
 }

@@ -1,5 +1,7 @@
 package skep.cluster.overlay;
 
+import skep.cluster.seal.DataKeys;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,7 +27,7 @@ public interface Overlay {
         public Optional<NodeDescription.DataPath> dataPath() {
           return Optional.of(
               new NodeDescription.DataPath(
-                  "", 1500, "", List.of(), false, false, Optional.empty()));
+                  "", 1500, "simulated", List.of(), true, true, Optional.empty(), Optional.empty()));
         }
 
         @Override
@@ -65,6 +67,13 @@ public interface Overlay {
 
   /// How other nodes' networks reach this node; empty: it can have none, and gets no such task.
   Optional<NodeDescription.DataPath> dataPath();
+
+  /// Gives the keys that seal the tunnel's private key on disk, and restores the networks of the
+  /// previous daemon. It is called once, before the other methods.
+  default void sealWith(DataKeys keys) {}
+
+  /// Seals the tunnel's private key with the current data key. Blocks.
+  default void reseal() throws IOException {}
 
   /// Names addresses on the network between the nodes, whose routes give the MTU of {@link
   /// #dataPath} before this node has peers in any table. The first call reads the routes before it

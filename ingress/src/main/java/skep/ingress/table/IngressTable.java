@@ -312,9 +312,10 @@ public record IngressTable(
   /// @param address of the task's node for other nodes: an IP address, never a name
   /// @param port on the task's node that leads to the container
   /// @param localAddress of the container, reachable from its own node only; empty if it has none:
-  ///   then its node dials like the others
+  ///   then its node dials `port` at its own address
   /// @param localPort inside the container
   /// @param source of connections from its own node
+  /// @param outerAddress of the task's node outside the tunnel, if `address` is inside
   @Json
   @RecordBuilder
   public record Backend(
@@ -324,11 +325,27 @@ public record IngressTable(
       @Json.Property("Port") int port,
       @Json.Property("LocalAddress") String localAddress,
       @Json.Property("LocalPort") int localPort,
-      @Json.Property("Source") ClientAddress source)
-      implements BackendBuilder.With {
+      @Json.Property("Source") ClientAddress source,
+ @Json.Property("OuterAddress") Optional<String> outerAddress) implements BackendBuilder.With {
 
     public Backend {
       source = Fields.or(source, ClientAddress.GATEWAY);
+      outerAddress = Fields.option(outerAddress);
+    }
+
+    /// A task that other nodes reach without the tunnel.
+    public Backend(String taskId, String nodeId, String address, int port, String localAddress, int localPort, ClientAddress source) {
+      this(taskId, nodeId, address, port, localAddress, localPort, source, Optional.empty());
+    }
+
+    /// The same task, which other nodes reach at its node's address in the tunnel.
+    public Backend throughTunnel(String tunnelAddress) {
+      return withOuterAddress(Optional.of(address)).withAddress(tunnelAddress);
+    }
+
+    /// The address of the task's node in the swarm.
+    public String nodeAddress() {
+      return outerAddress.orElse(address);
     }
 
     /// Whether the task sees the addresses of the clients of node `node`.
@@ -348,7 +365,9 @@ public record IngressTable(
 
     /// The IP address at which node `node` reaches the task.
     public String addressFrom(String node) {
-      return isDirectFrom(node) ? localAddress : address;
+      if (isDirectFrom(node)) {
+ return localAddress; }
+ return isOn(node) ? nodeAddress() : address;
     }
 
     /// The port at which node `node` reaches the task.

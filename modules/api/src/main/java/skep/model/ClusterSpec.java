@@ -75,6 +75,13 @@ public record ClusterSpec(
         .withCaConfig(caConfig.withExpiry(caConfig.expiry()));
   }
 
+  /// Returns an error message if [#ENCRYPT_LABEL] has an unknown value.
+  public Optional<String> labelProblem() {
+    return Optional.ofNullable(labels.get(ENCRYPT_LABEL))
+        .filter(value -> !value.matches("true|false"))
+        .map(_ -> "the label %s must be true or false".formatted(ENCRYPT_LABEL));
+  }
+
   /// What these settings ask to be encrypted between the nodes; see [Cluster#tunnelUse].
   public TunnelUse wantedTunnelUse() {
     if (!"false".equals(labels.get(ENCRYPT_LABEL))) {

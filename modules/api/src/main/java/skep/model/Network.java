@@ -134,6 +134,13 @@ public record Network(
     return withDriver(new NetworkDriver(driver.name(), options));
   }
 
+  /// The same network with the option [#ENCRYPTED].
+  public Network encrypted(String value) {
+    var options = new TreeMap<>(spec.driver().options());
+    options.put(ENCRYPTED, value);
+    return withSpec(spec.withDriver(new NetworkDriver(spec.driver().name(), options))).withDriverOption(ENCRYPTED, value);
+  }
+
   public boolean hasIpv6() {
     return ipam.configs().stream().anyMatch(config -> config.subnet().contains(":"));
   }
@@ -176,7 +183,8 @@ public record Network(
   ///
   /// @param ipam subnets that the user chose; empty: the leader chooses
   @Json
-  public record NetworkSpec(
+@RecordBuilder
+ public record NetworkSpec(
       @Json.Property("Name") String name,
       @Json.Property("Labels") SortedMap<String, String> labels,
       @Json.Property("DriverConfiguration") NetworkDriver driver,
@@ -185,7 +193,7 @@ public record Network(
       @Json.Property("Attachable") boolean isAttachable,
       @Json.Property("Ingress") boolean isIngress,
       @Json.Property("IPAMOptions") IpamOptions ipam,
-      @Json.Property("Scope") String scope) {
+      @Json.Property("Scope") String scope) implements NetworkSpecBuilder.With {
 
     public NetworkSpec {
       name = Fields.text(name);

@@ -51,7 +51,10 @@ public record Node(
   /// Label of a node that `skep bootstrap` has drained in order to remove it.
   public static final String REMOVAL_LABEL = "skep.removing";
 
-  /// Start of every address in the tunnel.
+  /// The UDP port of the tunnel on every node.
+ public static final int TUNNEL_PORT = 51_871;
+
+/// Start of every address in the tunnel.
   private static final String IN_TUNNEL = "198.18.";
 
   public Node {

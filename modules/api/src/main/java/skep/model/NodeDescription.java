@@ -76,21 +76,36 @@ public record NodeDescription(
     return UNKNOWN.withLevel(level);
   }
 
-  /// Why connections to the node's published ports cannot be encrypted; empty if they can.
-  public String tunnelObstacle() {
-    return dataPath
-        .map(path -> {
-          if (path.tunnelKey().isEmpty()) {
-            return "needs Linux 5.6 with WireGuard, and the package wireguard-tools";
-          }
-          return path.isTunnelInKernel() ? "" : "has no WireGuard in its kernel";
-        })
-        .orElse("cannot have overlay networks");
+  /// Whether the node has WireGuard.
+  public boolean canEncrypt() {
+    return dataPath.filter(path -> !path.tunnelKey().isEmpty()).isPresent();
   }
 
-  /// Whether other nodes can reach the node's published ports through its tunnel.
-  public boolean hasPortTunnel() {
-    return dataPath.filter(DataPath::hasPortTunnel).isPresent();
+  /// The state of a node's tunnel. The lists have the numbers of other nodes, and are empty unless
+  /// the swarm is testing the tunnel.
+  ///
+  /// @param failure why the node could not build the tunnel; empty if it could
+  /// @param fullSize the nodes that have answered a ping as large as the tunnel's MTU
+  /// @param smallOnly the nodes that have answered only a small ping
+  /// @param silent the nodes that have answered neither
+  @Json
+  public record TunnelReport(
+      @Json.Property("Failure") String failure,
+      @Json.Property("FullSize") List<Integer> fullSize,
+      @Json.Property("SmallOnly") List<Integer> smallOnly,
+      @Json.Property("Silent") List<Integer> silent) {
+    public static final TunnelReport NONE = failed("");
+
+    public TunnelReport {
+      failure = Fields.text(failure);
+      fullSize = Fields.list(fullSize);
+      smallOnly = Fields.list(smallOnly);
+      silent = Fields.list(silent);
+    }
+
+    public static TunnelReport failed(String why) {
+      return new TunnelReport(why, List.of(), List.of(), List.of());
+    }
   }
 
   /// A node's part in overlay networks.
@@ -102,6 +117,7 @@ public record NodeDescription(
   /// @param isTunnelInKernel whether the kernel encrypts, not a program
   /// @param hasPortTunnel whether other nodes can reach its published ports through its tunnel
   /// @param routing absent from earlier versions
+  /// @param tunnel absent if there is nothing to report
   @Json
   public record DataPath(
       @Json.Property("Addr") String address,
@@ -110,19 +126,21 @@ public record NodeDescription(
       @Json.Property("Containers") List<AttachedContainer> containers,
       @Json.Property("TunnelInKernel") boolean isTunnelInKernel,
       @Json.Property("PortTunnel") boolean hasPortTunnel,
-      @Json.Property("Routing") Optional<HostRouting> routing) {
+      @Json.Property("Routing") Optional<HostRouting> routing,
+ @Json.Property("Tunnel") Optional<TunnelReport> tunnel) {
 
     public DataPath {
       address = Fields.text(address);
       tunnelKey = Fields.text(tunnelKey);
       containers = Fields.list(containers);
       routing = Fields.option(routing);
+ tunnel = Fields.option(tunnel);
     }
 
     /// The same at an address that the operator chose; empty: the node's own.
     public DataPath at(String chosen) {
       return new DataPath(
-          chosen, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, routing);
+          chosen, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, routing, tunnel);
     }
   }
 

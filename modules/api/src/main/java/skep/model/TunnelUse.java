@@ -19,6 +19,15 @@ public enum TunnelUse {
     return compareTo(other) >= 0;
   }
 
+  /// Says in words what is encrypted.
+  public String encrypted() {
+    return switch (this) {
+      case NONE, IDLE -> "only networks with the option `encrypted`";
+      case PORTS -> "ports, routes, and networks with the option `encrypted`";
+      case ALL -> "all networks, ports and routes";
+    };
+  }
+
   /// The name in JSON.
   @Json.Value
   public String wire() {

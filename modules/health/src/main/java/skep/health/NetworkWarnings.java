@@ -1,5 +1,6 @@
 package skep.health;
 
+import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class NetworkWarnings {
   /// @param hint what to do about it
   public record NetworkWarning(String text, String hint) {}
 
-  public static List<NetworkWarning> of(Collection<Node> nodes, Collection<Network> networks) {
+  public static List<NetworkWarning> of(Collection<Node> nodes, Collection<Network> networks, TunnelUse tunnel) {
     var warnings = new ArrayList<NetworkWarning>();
     for (var node : nodes) {
       if (node.status().state() != NodeState.READY) {
@@ -28,7 +29,7 @@ public final class NetworkWarnings {
       lostDataPath(node).or(() -> address(node)).ifPresent(warnings::add);
       for (var network : networks) {
         if (network.members().containsKey(node.id())) {
-          mtu(node, network).ifPresent(warnings::add);
+          mtu(node, network, tunnel == TunnelUse.ALL).ifPresent(warnings::add);
         }
         route(node, network).ifPresent(warnings::add);
       }
@@ -36,10 +37,12 @@ public final class NetworkWarnings {
     return warnings;
   }
 
-  private static Optional<NetworkWarning> mtu(Node node, Network network) {
+  /// A network that has moved into the tunnel keeps its MTU, and WireGuard fragments its largest
+  /// packets. The swarm has tested that before the switch, so it is no reason for a warning.
+  private static Optional<NetworkWarning> mtu(Node node, Network network, boolean isSwarmEncrypted) {
     int mtu = network.storedMtu().or(network::mtu).orElse(0);
-    int fitting = NetworkMtu.fitting(node, network).orElse(mtu);
-    if (fitting >= mtu || network.members().size() < 2) {
+    int fitting = NetworkMtu.fitting(node, network.isEncrypted() || isSwarmEncrypted).orElse(mtu);
+    if (NetworkMtu.fitting(node, network.isEncrypted()).orElse(mtu) >= mtu || network.members().size() < 2) {
       return Optional.empty();
     }
 

@@ -179,11 +179,4 @@ public record NodeHealth(Node node, String role, int running, int others) {
             .orElse("")
         : cause(node.status().message());
   }
-
-  /// What a node without a tunnel lacks in a swarm that encrypts published ports.
-  public static String tunnelProblem(Node node) {
-    var obstacle = node.description().tunnelObstacle();
-    return "gets no tasks with published ports, which are encrypted: it "
-        + (obstacle.isEmpty() ? "has no tunnel yet" : obstacle);
-  }
 }

@@ -57,7 +57,7 @@ public enum ProblemKind {
   NETWORK_HALF_WRITTEN(Subject.NETWORK, Impact.OTHER),
   /// The host no longer has the address to which other nodes send its tasks' packets.
   DATA_PATH_LOST(Subject.NETWORK, Impact.OTHER),
-  /// Published ports are encrypted, and the node cannot take part.
+  /// Traffic between the nodes is encrypted, and the node cannot take part.
   TUNNEL_MISSING(Subject.NETWORK, Impact.OTHER),
   /// The data is missing, or its home is undecided.
   VOLUME_UNAVAILABLE(Subject.VOLUME, Impact.MISSING_TASKS),
@@ -93,7 +93,9 @@ public enum ProblemKind {
   /// The node runs and has its networks, but no packet of them passes to or from other nodes.
   PATH_BLOCKED(Subject.NETWORK, Impact.OUTAGE),
   /// A user's key expires soon, or has just expired.
-  KEY_EXPIRING(Subject.SWARM, Impact.OTHER);
+  KEY_EXPIRING(Subject.SWARM, Impact.OTHER),
+ /// The swarm is to encrypt the traffic between its nodes, and has not switched yet.
+ ENCRYPTION_PENDING(Subject.SWARM, Impact.OTHER);
 
   /// What an error of a kind means for the services that it affects.
   public enum Impact {

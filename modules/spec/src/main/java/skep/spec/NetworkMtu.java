@@ -35,9 +35,9 @@ public final class NetworkMtu {
     return address.contains(":") ? VXLAN_V6 : VXLAN_V4;
   }
 
-  /// The largest packet of `network` that the node's routes carry; empty if they are unknown.
-  public static Optional<Integer> fitting(Node node, Network network) {
-    return reported(node).map(mtu -> mtu - overhead(network.isEncrypted(), node.dataPathAddress()));
+  /// The largest packet of a network that the node's routes carry; empty if they are unknown.
+  public static Optional<Integer> fitting(Node node, boolean isEncrypted) {
+    return reported(node).map(mtu -> mtu - overhead(isEncrypted, node.dataPathAddress()));
   }
 
   /// The largest packet that the routes of all nodes carry.
@@ -46,14 +46,14 @@ public final class NetworkMtu {
   }
 
   /// The network's stored MTU, or else the largest that fits all nodes.
-  public static int of(Network network, Collection<Node> nodes) {
-    return network.storedMtu().or(network::mtu).orElseGet(() -> largest(network, nodes));
+  public static int of(Network network, boolean isEncrypted, Collection<Node> nodes) {
+    return network.storedMtu().or(network::mtu).orElseGet(() -> largest(network, isEncrypted, nodes));
   }
 
-  private static int largest(Network network, Collection<Node> nodes) {
+  private static int largest(Network network, boolean isEncrypted, Collection<Node> nodes) {
     int overhead =
         nodes.stream()
-            .mapToInt(node -> overhead(network.isEncrypted(), node.dataPathAddress()))
+            .mapToInt(node -> overhead(isEncrypted, node.dataPathAddress()))
             .reduce(VXLAN_V4, Math::max);
     return Math.max(underlay(nodes) - overhead, network.hasIpv6() ? IPV6_MIN : IPV4_MIN);
   }

@@ -1,5 +1,9 @@
 package skep.shell.swarm;
 
+import skep.health.ProblemKind;
+import skep.model.ClusterSpec;
+import java.util.function.BooleanSupplier;
+import java.util.LinkedHashMap;
 import static skep.shell.command.Command.Option.flag;
 import static skep.shell.command.Command.Option.value;
 
@@ -44,7 +48,8 @@ public final class SwarmTrustCommands {
   static final Option CERT_EXPIRY =
       value(
           "--cert-expiry", "duration", "Validity period for node certificates (default 2160h0m0s)");
-  private static final String ENCRYPT_PORTS = "--encrypt-ports";
+  private static final String ENCRYPT = "--encrypt";
+ private static final String ENCRYPT_PORTS = "--encrypt-ports";
   private static final String METRICS = "--metrics-addr";
   private static final String SOCKET_ACCESS = "--socket-access";
   private static final String WEBHOOK = "--webhook";
@@ -56,16 +61,13 @@ public final class SwarmTrustCommands {
           "Longest wait; then exit code 5, the rotation goes on (default 2m0s)");
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
 
-  /// A node builds its tunnel within a second.
-  private static final Duration TUNNELS_TIMEOUT = Duration.ofSeconds(30);
+  /// The nodes test the tunnel at once, and again after 10 s.
+  private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration TUNNELS_POLL = Duration.ofMillis(200);
+  private static final Duration SWITCH_POLL = Duration.ofMillis(200);
 
   /// A larger file cannot be a certificate or a key.
   private static final long MAX_FILE_BYTES = 64 * 1024;
-
-  /// The setting's name in the spec.
-  private static final String PORTS = "SkepEncryptPorts";
 
   private SwarmTrustCommands() {}
 
@@ -118,15 +120,13 @@ public final class SwarmTrustCommands {
                 CERT_EXPIRY,
                 PoolFlags.RANGES,
                 PoolFlags.SIZE,
-                flag("--detach", "-d", "Do not wait for the first notice to a new webhook"),
+                flag("--detach", "-d", "Do not wait for encryption to begin, or for a new webhook's first notice"),
                 value(
                     "--dispatcher-heartbeat",
                     "duration",
                     "Dispatcher heartbeat period (default 1s)"),
-                flag(
-                    ENCRYPT_PORTS,
-                    "",
-                    "Encrypt connections to published ports between nodes (true|false)"),
+                flag(ENCRYPT, "", "Encrypt all traffic between the nodes (true|false, default true)"),
+ flag(ENCRYPT_PORTS, "", "Encrypt ports and routes even with --encrypt=false (true|false)"),
                 IngressSettings.DEADLINE,
                 IngressSettings.GRACE,
                 value(
@@ -254,12 +254,6 @@ public final class SwarmTrustCommands {
       context.console().out().print(HelpText.of(arguments.command()));
       return Exit.OK;
     }
-    if (arguments.isOn(ENCRYPT_PORTS)) {
-      var exit = buildTunnels(context);
-      if (exit != Exit.OK) {
-        return exit;
-      }
-    }
     var swarm = swarm(context);
     var before = swarm.before(Cluster.class).spec();
     var spec = settings(swarm.spec(), arguments);
@@ -277,6 +271,12 @@ public final class SwarmTrustCommands {
     if (arguments.isOn("--autolock") && !before.encryption().autoLockManagers()) {
       printUnlock(context, unlockKey(context));
     }
+    if (arguments.has(ENCRYPT) || arguments.has(ENCRYPT_PORTS)) {
+      var exit = awaitEncryption(context, arguments);
+      if (exit != Exit.OK) {
+        return exit;
+      }
+    }
     if (webhook.isEmpty()) {
       return Exit.OK;
     }
@@ -290,32 +290,34 @@ public final class SwarmTrustCommands {
     return Exit.OK;
   }
 
-  /// Builds the tunnels before connections go through them, so that none is lost.
-  private static Exit buildTunnels(CommandContext context) {
-    var swarm = swarm(context);
-    if (swarm.before(Cluster.class).spec().encryptPorts().isEmpty()) {
-      swarm.send(context, swarm.spec().with(PORTS, false));
+  /// Waits until the leader has switched, if the user has turned encryption on, and then says what is
+  /// encrypted.
+  private static Exit awaitEncryption(CommandContext context, Arguments arguments) {
+    BooleanSupplier hasSwitched = () -> {
+      var cluster = context.get(ManagersApi.swarm());
+      return cluster.tunnelUse().includes(cluster.spec().wantedTunnelUse());
+    };
+    if (arguments.isOn("--detach") ) {
+      return Exit.OK;
     }
-    return new Wait(context.pacer(), TUNNELS_TIMEOUT, TUNNELS_POLL)
-        .until(
-            context,
-            "",
-            () -> withoutTunnel(context).isEmpty(),
-            () -> {
-              throw new UserError(
-                  Exit.TIMED_OUT,
-                  "published ports are not encrypted: no tunnel yet on "
-                      + String.join(", ", withoutTunnel(context)),
-                  "the daemon's log on these nodes says why; then run this again");
-            });
+    var exit =
+        arguments.isOn(ENCRYPT) || arguments.isOn(ENCRYPT_PORTS)
+            ? new Wait(context.pacer(), SWITCH_TIMEOUT, SWITCH_POLL)
+                .until(context, "the swarm switches once it can; see `skep status`", hasSwitched, () -> failSwitch(context))
+            : Exit.OK;
+    if (exit == Exit.OK) {
+      context.line("Encrypted between the nodes: " + context.get(ManagersApi.swarm()).tunnelUse().encrypted() + ".");
+    }
+    return exit;
   }
 
-  private static List<String> withoutTunnel(CommandContext context) {
-    return context.get(NodesApi.list()).stream()
-        .filter(node -> node.status().state() != NodeState.DOWN)
-        .filter(node -> !node.description().hasPortTunnel())
-        .map(Node::name)
-        .toList();
+  private static Exit failSwitch(CommandContext context) {
+    for (var problem : context.get(ManagersApi.status()).problems()) {
+      if (problem.kind().equals(ProblemKind.ENCRYPTION_PENDING.word())) {
+        throw new UserError(Exit.TIMED_OUT, problem.text(), problem.fix() + "; the swarm then switches by itself");
+      }
+    }
+    return Exit.OK; // The swarm has switched since the last check.
   }
 
   /// Names the services whose containers were made with the setting before.
@@ -339,9 +341,13 @@ public final class SwarmTrustCommands {
     if (arguments.has("--autolock")) {
       spec = spec.with("EncryptionConfig.AutoLockManagers", arguments.isOn("--autolock"));
     }
-    if (arguments.has(ENCRYPT_PORTS)
-        && (arguments.isOn(ENCRYPT_PORTS) || spec.get(PORTS).isPresent())) {
-      spec = spec.with(PORTS, arguments.isOn(ENCRYPT_PORTS));
+    if (arguments.has(ENCRYPT)) {
+      var labels = new LinkedHashMap<>(spec.get("Labels").fields());
+      labels.put(ClusterSpec.ENCRYPT_LABEL, Value.of(String.valueOf(arguments.isOn(ENCRYPT))));
+      spec = spec.with("Labels", new Value.Fields(labels));
+    }
+    if (arguments.has(ENCRYPT_PORTS)) {
+      spec = spec.with("SkepEncryptPorts", arguments.isOn(ENCRYPT_PORTS));
     }
     var expiry = arguments.duration("--cert-expiry");
     if (expiry.isPresent()) {

@@ -66,7 +66,7 @@ public enum DoctorCheck {
       ProblemKind.PATH_BLOCKED,
       ProblemKind.NETWORK_HALF_WRITTEN,
       ProblemKind.DATA_PATH_LOST),
-  TUNNELS("tunnels", CheckScope.LISTED, ProblemKind.TUNNEL_MISSING),
+  TUNNELS("tunnels", CheckScope.LISTED, ProblemKind.TUNNEL_MISSING, ProblemKind.ENCRYPTION_PENDING),
   SERVICES(
       "services",
       CheckScope.LISTED,

@@ -1,5 +1,7 @@
 package skep.shell.system;
 
+import skep.model.Cluster;
+import skep.model.TunnelUse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -219,13 +221,8 @@ final class DoctorCommand {
     check(
         DoctorCheck.TUNNELS,
         () ->
-            SwarmFindings.tunnels(
-                context
-                    .get(SystemApi.info().json())
-                    .at("Swarm.Cluster.Spec.SkepEncryptPorts")
-                    .isTrue(),
-                context.get(NodesApi.list())));
-    boolean isLimited = isLimited();
+            SwarmFindings.tunnels(tunnelUse(), context.get(NodesApi.list())));
+boolean isLimited = isLimited();
     if (!isLimited && exit == Exit.OK) {
       check(DoctorCheck.IMAGES, this::registryLogins);
     }
@@ -360,13 +357,17 @@ final class DoctorCommand {
     }
   }
 
+  private TunnelUse tunnelUse() {
+    return context.get(SystemApi.membership()).cluster().map(Cluster::tunnelUse).orElse(TunnelUse.NONE);
+  }
+
   private List<Finding> networkWarnings() {
     var networks = context.get(NetworksApi.list());
     var nodes = context.get(NodesApi.list());
     // A lost data path is in the list of problems.
     var listed =
         nodes.stream().flatMap(node -> NetworkWarnings.lostDataPath(node).stream()).toList();
-    return NetworkWarnings.of(nodes, networks).stream()
+    return NetworkWarnings.of(nodes, networks, tunnelUse()).stream()
         .filter(warning -> !listed.contains(warning))
         .map(warning -> Finding.note(DoctorCheck.NETWORKS, warning.text(), warning.hint()))
         .toList();

@@ -1,5 +1,7 @@
 package skep.shell.system;
 
+import skep.model.NodeDescription.DataPath;
+import skep.model.TunnelUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -203,18 +205,23 @@ public final class SwarmFindings {
     return findings;
   }
 
-  /// Returns no row for a node without a tunnel, because the list of problems has that.
-  ///
-  /// @param isEncrypted whether the swarm encrypts connections to published ports between nodes
-  public static List<Finding> tunnels(boolean isEncrypted, List<Node> nodes) {
-    boolean hasAllTunnels =
-        nodes.stream()
-            .filter(node -> node.status().state() == NodeState.READY)
-            .allMatch(node -> node.description().hasPortTunnel());
-    return isEncrypted && hasAllTunnels
-        ? List.of(
-            Finding.ok(DoctorCheck.TUNNELS, "published ports are encrypted between all nodes"))
-        : List.of();
+  /// Says what is encrypted between the nodes. The list of problems names the nodes without a tunnel.
+  public static List<Finding> tunnels(TunnelUse use, List<Node> nodes) {
+    var ready = nodes.stream().filter(node -> node.status().state() == NodeState.READY).toList();
+    if (nodes.size() < 2 || !use.includes(TunnelUse.PORTS) || !ready.stream().allMatch(node -> node.description().canEncrypt())) {
+      return List.of();
+    }
+    var slow =
+        ready.stream()
+            .filter(node -> node.description().dataPath().filter(DataPath::isTunnelInKernel).isEmpty())
+            .map(Node::name)
+            .sorted()
+            .toList();
+    return List.of(
+        Finding.ok(
+            DoctorCheck.TUNNELS,
+            "encrypted between the nodes: " + use.encrypted()
+                + (slow.isEmpty() ? "" : "; with the slower wireguard-go on " + String.join(", ", slow))));
   }
 
   /// @param tasks whose containers have the Docker Engine's own socket

@@ -1,5 +1,7 @@
 package skep.shell.system;
 
+import skep.model.Cluster;
+import skep.model.TunnelUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -187,7 +189,7 @@ public final class SystemCommands {
         lines.add("  ClusterID: " + cluster.id());
         lines.add("  Managers: " + swarm.managers());
         lines.add("  Nodes: " + swarm.nodes());
-        settings(lines, cluster.spec());
+        settings(lines, cluster);
         lines.add("  Root Rotation In Progress: " + cluster.rootRotationInProgress());
       }
       lines.add("  Node Address: " + swarm.nodeAddr());
@@ -199,7 +201,8 @@ public final class SystemCommands {
       }
     }
 
-    private static void settings(Lines lines, ClusterSpec spec) {
+    private static void settings(Lines lines, Cluster cluster) {
+ var spec = cluster.spec();
       lines.add("  Orchestration:");
       lines.add("   Task History Retention Limit: " + spec.orchestration().historyLimit());
       lines.add("  Raft:");
@@ -212,7 +215,8 @@ public final class SystemCommands {
       lines.add("   Expiry Duration: " + period(spec.caConfig().nodeCertExpiry(), "3 months"));
       lines.add("  Worker Access: " + spec.workersMay().wire());
       lines.add("  Socket Access: " + spec.servicesMay().wire());
-      lines.add("  Encrypted Ports: " + spec.encryptPorts().orElse(false));
+      lines.add("  Encrypted Networks: " + cluster.tunnelUse().includes(TunnelUse.ALL));
+ lines.add("  Encrypted Ports: " + cluster.tunnelUse().includes(TunnelUse.PORTS));
       lines.given("  Metrics Address: ", spec.metricsAddress().orElse(""));
       var ingress = spec.ingress().orElse(IngressConfig.DEFAULTS);
       lines.given("  Trusted Proxies: ", String.join(", ", ingress.trustedProxies()));

@@ -132,20 +132,13 @@ class SwarmTrustCommandsTest {
   }
 
   @Test
-  void update_builds_the_tunnels_before_ports_go_through_them() {
-    var api =
-        unlocked()
-            .on(
-                "GET /nodes",
-                """
-                [{"ID":"n1","Spec":{"Role":"manager"},"Status":{"State":"ready"},\
-                "Description":{"Hostname":"h1","SkepDataPath":{"PortTunnel":true}}},
-                {"ID":"n2","Spec":{"Role":"worker"},"Status":{"State":"down"}}]\
-                """);
+  void update_turns_encryption_off_with_a_label() {
+    var api = unlocked();
 
-    Run.of(api, "swarm update --encrypt-ports").exits(0).prints("Swarm updated.\n");
-    assertThat(api.calls).filteredOn(each -> each.startsWith("POST")).hasSize(2);
-    assertThat(api.body("POST /swarm/update")).contains("\"SkepEncryptPorts\":true");
+    Run.of(api, "swarm update --encrypt=false --encrypt-ports --detach").exits(0).prints("Swarm updated.\n");
+
+    assertThat(api.body("POST /swarm/update"))
+        .contains("\"skep.encrypt\":\"false\"", "\"SkepEncryptPorts\":true");
   }
 
   @Test

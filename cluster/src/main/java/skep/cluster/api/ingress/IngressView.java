@@ -68,7 +68,7 @@ public record IngressView(ClusterState state, IngressFacts facts) {
         backend.taskId(),
         state.task(backend.taskId()).map(Task::name).orElse(""),
         state.node(backend.nodeId()).map(Node::name).orElse(backend.nodeId()),
-        socket(backend.address(), backend.port()),
+        socket(backend.nodeAddress(), backend.port()),
         backend.localAddress().isEmpty() ? "" : socket(backend.localAddress(), backend.localPort()),
         counts.stream().mapToLong(BackendCounters::accepted).sum(),
         counts.stream().mapToLong(BackendCounters::active).sum(),

@@ -300,7 +300,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
                 backend.taskId(),
                 state.task(backend.taskId()).map(Task::name).orElse(""),
                 state.node(backend.nodeId()).map(Node::name).orElse(backend.nodeId()),
-                backend.address() + ":" + backend.port()))
+                backend.nodeAddress() + ":" + backend.port()))
         .toList();
   }
 

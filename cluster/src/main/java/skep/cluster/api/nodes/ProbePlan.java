@@ -112,15 +112,10 @@ final class ProbePlan {
   /// A node that is known to carry less than the network's MTU has a warning of its own.
   private int mtu(OverlayNetwork network, Node node) {
     int mtu = network.settings().mtu();
-    return Math.min(
-        mtu,
-        state
-            .object(Network.KIND, network.id())
-            .flatMap(stored -> NetworkMtu.fitting(node, stored))
-            .orElse(mtu));
-  }
+    return Math.min(mtu, NetworkMtu.fitting(node, network.settings().isEncrypted()).orElse(mtu));
+ }
 
-  private static Stream<Probe> name(Node node, OverlayNetwork network) {
+private static Stream<Probe> name(Node node, OverlayNetwork network) {
     return network.services().stream()
         .filter(service -> !service.tasks().isEmpty())
         .map(service ->

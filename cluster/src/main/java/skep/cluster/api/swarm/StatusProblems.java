@@ -1,5 +1,8 @@
 package skep.cluster.api.swarm;
 
+import skep.model.Network;
+import skep.model.TunnelUse;
+import skep.core.overlay.table.TunnelSwitch;
 import static java.util.stream.Collectors.joining;
 
 import java.time.Duration;
@@ -201,27 +204,31 @@ final class StatusProblems {
   }
 
   private void tunnels() {
-    if (table.state().cluster().flatMap(cluster -> cluster.spec().encryptPorts()).orElse(false)) {
-      table.state().nodes().values().stream()
-          .filter(node -> node.status().state() == NodeState.READY)
-          .filter(node -> !node.description().hasPortTunnel())
-          .forEach(this::tunnel);
+    var state = table.state();
+    TunnelSwitch.obstacle(state)
+        .ifPresent(it ->
+            swarm(
+                ProblemKind.ENCRYPTION_PENDING,
+                "encryption",
+                false,
+                "traffic between the nodes is not encrypted yet: " + it.text(),
+                it.fix()));
+    for (var node : state.nodes().values()) {
+      boolean isNeeded =
+          state.usesTunnel(TunnelUse.PORTS)
+              || (node.description().canEncrypt() && state.all(Network.KIND).values().stream().anyMatch(it -> it.isEncrypted() && it.members().containsKey(node.id())));
+      if (isNeeded && node.status().state() == NodeState.READY) {
+        TunnelSwitch.lackOf(node).ifPresent(lack -> tunnel(node, lack));
+      }
     }
   }
 
-  private void tunnel(Node node) {
-    var cause = NodeHealth.tunnelProblem(node);
+  private void tunnel(Node node, TunnelSwitch.Obstacle lack) {
+    var cause = "is cut off from the tasks of other nodes, because it " + lack.text();
     var name = node.name();
-    var fix = "on %s: the daemon's log says more".formatted(name);
     problems.add(
         ReportedProblem.of(
-            ProblemKind.TUNNEL_MISSING.word(),
-            node.id(),
-            name,
-            true,
-            cause,
-            name + " " + cause,
-            fix));
+            ProblemKind.TUNNEL_MISSING.word(), node.id(), name, true, cause, name + " " + cause, lack.fix()));
   }
 
   private void webhook(Webhook webhook) {

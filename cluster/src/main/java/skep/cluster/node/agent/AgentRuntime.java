@@ -245,10 +245,10 @@ public final class AgentRuntime implements AutoCloseable {
         : reason;
   }
 
-  /// Seals project files and web certificates with the current data key. Blocks.
+  /// Seals project files, web certificates and the tunnel's key with the current data key. Blocks.
   public void reseal() throws IOException {
     services.reseal();
-    means.ingress().reseal();
+    means.ingress().reseal(); means.overlay().reseal();
   }
 
   /// Why background jobs fail, for the operator.

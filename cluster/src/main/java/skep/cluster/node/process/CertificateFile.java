@@ -1,5 +1,6 @@
 package skep.cluster.node.process;
 
+import skep.cluster.seal.SealedFile;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.avaje.jsonb.Json;
@@ -25,9 +26,8 @@ record CertificateFile(Path file, DataKeys keys) {
   static final String NAME = "web-certificates";
 
   private static final System.Logger LOG = System.getLogger(CertificateFile.class.getName());
-  private static final byte[] CONTEXT = "skep web certificates".getBytes(US_ASCII);
-
-  /// Content of the file.
+  
+/// Content of the file.
   @Json
   record Kept(
       @Json.Property("SwarmID") String swarmId,
@@ -38,7 +38,7 @@ record CertificateFile(Path file, DataKeys keys) {
       return;
     }
     try {
-      var kept = ModelJson.read(Kept.class, keys.openWithAny(sealed(), CONTEXT));
+      var kept = ModelJson.read(Kept.class, sealed().read());
       into.accept(kept.swarmId(), kept.certificates());
     } catch (IOException | IllegalArgumentException damaged) {
       // The file is damaged, or from an earlier membership whose key is gone.
@@ -50,36 +50,21 @@ record CertificateFile(Path file, DataKeys keys) {
 
   void write(String swarmId, List<Certificate> certificates) {
     try {
-      keys.write(key -> {
-        if (certificates.isEmpty()) {
-          Files.deleteIfExists(file);
-        } else {
-          store(key.seal(ModelJson.bytes(new Kept(swarmId, certificates)), CONTEXT));
-        }
-      });
+      if (certificates.isEmpty()) {
+        sealed().delete();
+      } else {
+        sealed().write(ModelJson.bytes(new Kept(swarmId, certificates)));
+      }
     } catch (IOException e) {
       LOG.log(Level.WARNING, () -> "web certificates could not be saved: " + e);
     }
   }
 
   void reseal() throws IOException {
-    keys.write(_ -> {
-      try {
-        var next = keys.resealed(sealed(), CONTEXT);
-        if (next.isPresent()) {
-          store(next.get());
-        }
-      } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException _) {
-        // There is nothing that any key opens.
-      }
-    });
+    sealed().reseal();
   }
 
-  private byte[] sealed() throws IOException {
-    return Base64.getDecoder().decode(Files.readString(file, US_ASCII).strip());
-  }
-
-  private void store(byte[] sealed) throws IOException {
-    AtomicFile.at(file).write(Base64.getEncoder().encodeToString(sealed) + "\n");
+  private SealedFile sealed() {
+    return new SealedFile(file, keys, "skep web certificates");
   }
 }

@@ -1,5 +1,8 @@
 package skep.cluster.overlay.linux;
 
+import skep.core.overlay.plan.Tunnel;
+import skep.cluster.seal.DataKeys;
+import skep.cluster.seal.SealedFile;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.NetworkInterface;
@@ -55,7 +58,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   /// The name of the file in the state directory that holds the last overlay table.
   public static final String FILE = "overlay.json";
 
-  static final String CLIENTS_FILE = "overlay-clients.json";
+  /// The name of the file in the state directory that holds the tunnel's private key.
+ static final String KEY_FILE = "tunnel-key";
+
+ static final String CLIENTS_FILE = "overlay-clients.json";
 
   private static final System.Logger LOG = System.getLogger(LinuxOverlay.class.getName());
 
@@ -73,7 +79,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private final ThreadLoop loop = new ThreadLoop("skep-overlay", bug -> failed.complete(bug));
   private final NetworkServices services;
-  private final OverlayBuilder builder;
+  private final WireGuard wireGuard = new WireGuard();
+ private final OverlayBuilder builder;
   private final PlainContainers plain;
   private final List<PeerPings> pings;
   private volatile BiConsumer<List<PathPing>, Boolean> whenPinged = (_, _) -> {};
@@ -107,7 +114,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   /// A task whose networks are not in the table yet.
   private record Waiting(Task task, CompletableFuture<TaskNetworks> result) {}
 
-  /// Creates the overlay, and begins to restore the networks of the saved table if there is one.
+  /// Creates the overlay. [#sealWith] begins to restore the networks of the saved table.
   ///
   /// @param tableFile the file in which the last table is saved
   /// @param ensureStandby starts the [StandbyResolver] process unless that process is already
@@ -121,15 +128,25 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         new NetworkServices(nodeId, NAMESPACE, tableFile.resolveSibling(CLIENTS_FILE), loop::fail);
     this.builder =
         new OverlayBuilder(
-            engine, nodeId, loop, () -> table, services::rebuilt, () -> whenDataPathChanges.run());
+            engine, nodeId, loop, wireGuard, () -> table, services::rebuilt, () -> whenDataPathChanges.run());
     this.plain = new PlainContainers(engine, nodeId, loop, () -> whenDataPathChanges.run());
     Function<String, Optional<Boolean>> answers =
-        ip -> OverlayProbes.answers(NAMESPACE, ip, PeerPings.TIMEOUT);
+        ip -> OverlayProbes.answers(NAMESPACE, ip, OverlayProbes.SMALL_PACKET, PeerPings.TIMEOUT);
     this.pings =
         List.of(new PeerPings(nodeId, false, answers), new PeerPings(nodeId, true, answers));
+    }
+
+  @Override
+  public void sealWith(DataKeys keys) {
+    wireGuard.keepKeyIn(new SealedFile(tableFile.resolveSibling(KEY_FILE), keys, "skep tunnel key"));
     var last = loadTable();
     last.ifPresent(plain::resume);
     loop.execute(() -> last.ifPresent(this::resume));
+  }
+
+  @Override
+  public void reseal() throws IOException {
+    wireGuard.reseal();
   }
 
   /// Reads the table that the previous daemon saved.
@@ -232,15 +249,28 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   private void startPings() {
     var now = table;
+    var tested = builder.isTestingTunnel() ? Tunnel.of(now, nodeId) : Optional.<Tunnel>empty();
     Thread.ofVirtual()
         .name("skep-pings")
         .start(() -> {
           var results = pings.stream().flatMap(each -> each.round(now).stream()).toList();
           if (!results.isEmpty()) {
-            boolean isSilent = results.stream().noneMatch(PathPing::isAnswered);
+            // Only the pings of networks pass Docker's rules.
+            var bridged = results.stream().filter(ping -> !ping.networkId().isEmpty()).toList();
+            boolean isSilent = !bridged.isEmpty() && bridged.stream().noneMatch(PathPing::isAnswered);
             whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules());
           }
+          tested.ifPresent(this::testTunnel);
         });
+  }
+
+  private void testTunnel(Tunnel tunnel) {
+    var report = OverlayProbes.tunnel(NAMESPACE, tunnel);
+    loop.execute(() -> {
+      if (builder.isTestingTunnel()) {
+        builder.reportTunnel(report);
+      }
+    });
   }
 
   @Override
@@ -256,9 +286,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
           serviceProblems = services.serve(table);
           plain.follow(table);
           whenDone.run();
-          if (!peers(before).containsAll(peers(table))) {
-            // The deployment that has brought a new peer is waiting to learn whether its path
-            // works.
+          if (!peers(before).containsAll(peers(table)) || !before.nodes().containsAll(table.nodes())) {
+            // The deployment or the switch that has brought a new peer is waiting to learn whether its path works.
             startPings();
           }
           var ready = waiting.stream().filter(each -> isKnown(each.task())).toList();

@@ -1,5 +1,6 @@
 package skep.cluster.overlay.linux;
 
+import skep.model.NodeDescription.TunnelReport;
 import static skep.cluster.overlay.linux.HostCommands.awaitEngine;
 import static skep.cluster.overlay.linux.HostCommands.isInstalled;
 import static skep.cluster.overlay.linux.HostCommands.isUnderSystemd;
@@ -63,7 +64,7 @@ final class OverlayBuilder {
   private final Supplier<OverlayTable> currentTable;
   private final Runnable whenRebuilding;
   private final Runnable whenDataPathChanges;
-  private final WireGuard wireGuard = new WireGuard();
+  private final WireGuard wireGuard;
   private final PortTunnel portTunnel = new PortTunnel();
   private volatile List<String> underlayAddresses = List.of();
   private volatile Underlay underlay = Underlay.UNKNOWN;
@@ -74,10 +75,15 @@ final class OverlayBuilder {
   /// The subnets that this node reports as [HostRouting#subnets].
   private volatile List<String> subnets = List.of();
 
-  // The remaining fields are used only on the loop.
+  private volatile TunnelReport tunnelReport = TunnelReport.NONE;
+
+// The remaining fields are used only on the loop.
   private SortedMap<String, String> problems = new TreeMap<>();
   private boolean hasScanned;
   private boolean isNamespacePrepared;
+
+ /// The VXLAN port that the namespace accepts only from the tunnel; 0: none yet.
+ private int guardedPort;
 
   /// Whether the kernel accepted the standby resolver's firewall rules. Empty until the rules are
   /// first loaded.
@@ -94,13 +100,12 @@ final class OverlayBuilder {
   OverlayBuilder(
       Engine engine,
       String nodeId,
-      EventLoop loop,
-      Supplier<OverlayTable> currentTable,
+      EventLoop loop, WireGuard wireGuard, Supplier<OverlayTable> currentTable,
       Runnable whenRebuilding,
       Runnable whenDataPathChanges) {
     this.engine = engine;
     this.nodeId = nodeId;
-    this.loop = loop;
+    this.loop = loop; this.wireGuard = wireGuard;
     this.currentTable = currentTable;
     this.whenRebuilding = whenRebuilding;
     this.whenDataPathChanges = whenDataPathChanges;
@@ -146,7 +151,7 @@ final class OverlayBuilder {
                 wireGuard.isInKernel(),
                 portTunnel.isUp(),
                 Optional.of(
-                    new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus, subnets))))
+                    new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus, subnets)), Optional.of(tunnelReport).filter(report -> !report.equals(TunnelReport.NONE))))
         : Optional.empty();
   }
 
@@ -230,7 +235,8 @@ final class OverlayBuilder {
     long begun = System.nanoTime();
     isRemoving = false;
     try {
-      var actual = scan();
+ portTunnel.reserveRange(table.node(nodeId).filter(OverlayNode::hasPortTunnel).isPresent());
+ var actual = scan();
       reportBridgeMtus(actual);
       reportSubnets(actual.bridges().values());
       hasScanned = true;
@@ -251,8 +257,12 @@ final class OverlayBuilder {
       plan.rules()
           .ifPresent(rules ->
               requireSuccess(Subprocess.system("nft", "-f", "-").input(rules.text()).run()));
-      wireGuard.serve(tunnel, actual.legs().containsKey(WireGuard.DEVICE));
-      servePorts(tunnel);
+      if (guardedPort != table.vxlanPort()
+          && table.networks().stream().anyMatch(network -> network.settings().isEncrypted())) {
+        WireGuard.guard(table.vxlanPort());
+        guardedPort = table.vxlanPort();
+      }
+      serveTunnel(tunnel, actual);
       for (var steps : plan.networks()) {
         if (found.containsKey(steps.networkId())) {
           continue;
@@ -266,7 +276,7 @@ final class OverlayBuilder {
     } catch (HostCommandException e) {
       table.networks().forEach(network -> found.put(network.id(), e.getMessage()));
       if (table.networks().isEmpty()) {
-        LOG.log(Level.WARNING, "the tunnel for published ports: " + e.getMessage());
+        failTunnel(e);
       }
       isRemoving = true;
     }
@@ -288,11 +298,41 @@ final class OverlayBuilder {
     whenDone.run();
   }
 
-  private void servePorts(Optional<Tunnel> tunnel) {
+  /// A tunnel that cannot be built keeps no network from being built. The unencrypted networks do
+  /// not need it, and the encrypted ones stay cut off from other nodes.
+  private void serveTunnel(Optional<Tunnel> tunnel, NodeNetworks actual) {
     boolean wasUp = portTunnel.isUp();
-    portTunnel.serve(
-        currentTable.get().node(nodeId).filter(OverlayNode::hasPortTunnel).isPresent(), tunnel);
+    try {
+      wireGuard.serve(tunnel, actual.legs().containsKey(WireGuard.DEVICE));
+      portTunnel.serve(tunnel);
+      if (!tunnelReport.failure().isEmpty() || !isTestingTunnel()) {
+        reportTunnel(TunnelReport.NONE);
+      }
+    } catch (HostCommandException e) {
+      failTunnel(e);
+    }
     if (portTunnel.isUp() != wasUp) {
+      whenDataPathChanges.run();
+    }
+  }
+
+  private void failTunnel(HostCommandException e) {
+    if (!e.getMessage().equals(tunnelReport.failure())) {
+      LOG.log(Level.WARNING, "the tunnel to the other nodes: " + e.getMessage());
+    }
+    reportTunnel(TunnelReport.failed(e.getMessage()));
+  }
+
+  /// Returns whether the leader waits for a test of the tunnel, and the tunnel is ready for it.
+  boolean isTestingTunnel() {
+    return tunnelReport.failure().isEmpty()
+        && portTunnel.isUp()
+        && currentTable.get().node(nodeId).filter(OverlayNode::testsTunnel).isPresent();
+  }
+
+  void reportTunnel(TunnelReport report) {
+    if (!report.equals(tunnelReport)) {
+      tunnelReport = report;
       whenDataPathChanges.run();
     }
   }
@@ -367,7 +407,7 @@ final class OverlayBuilder {
             // Track a half-closed connection as long as an open one, not for one or two minutes.
             "net.netfilter.nf_conntrack_tcp_timeout_fin_wait=432000",
             "net.netfilter.nf_conntrack_tcp_timeout_close_wait=432000"));
-    isNamespacePrepared = true;
+    isNamespacePrepared = true; guardedPort = 0;
     hasStandbyRules = Optional.empty();
   }
 

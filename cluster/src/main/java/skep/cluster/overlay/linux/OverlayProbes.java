@@ -1,5 +1,10 @@
 package skep.cluster.overlay.linux;
 
+import skep.model.NodeDescription.TunnelReport;
+import skep.core.overlay.table.OverlayTable.OverlayNode;
+import skep.core.overlay.plan.Tunnel;
+import skep.base.DepartedTasks;
+import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
@@ -24,7 +29,7 @@ import skep.text.Failures;
 /// block for some seconds.
 public final class OverlayProbes {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final int SMALL_PACKET = 84;
+  static final int SMALL_PACKET = 84;
   private static final int DNS_PORT = 53;
   private static final int DNS_MESSAGE_MAX = 512;
   private static final int DNS_HEADER = 12;
@@ -48,14 +53,32 @@ public final class OverlayProbes {
         });
   }
 
-  /// Sends a small ping from `namespace`, and returns whether `ip` answers in time. Returns empty
+  /// Pings every peer through the tunnel, with the largest packet that the tunnel carries.
+  static TunnelReport tunnel(Path namespace, Tunnel tunnel) {
+    var notFull = silent(namespace, tunnel.peers(), tunnel.mtu());
+    var silent = silent(namespace, notFull, SMALL_PACKET);
+    // A path may have begun to work between the two pings.
+    var smallOnly = silent(namespace, notFull.stream().filter(it -> !silent.contains(it)).toList(), tunnel.mtu());
+    var fullSize = tunnel.peers().stream().filter(it -> !silent.contains(it) && !smallOnly.contains(it)).toList();
+    return new TunnelReport("", numbers(fullSize), numbers(smallOnly), numbers(silent));
+  }
+
+  private static List<OverlayNode> silent(Path namespace, List<OverlayNode> peers, int size) {
+    return DepartedTasks.silent(peers, peer -> answers(namespace, Tunnel.ip(peer), size, TIMEOUT).orElse(false));
+  }
+
+  private static List<Integer> numbers(List<OverlayNode> nodes) {
+    return nodes.stream().map(OverlayNode::number).toList();
+  }
+
+  /// Sends a ping of `size` bytes from `namespace`, and returns whether `ip` answers in time. Returns empty
   /// if the ping could not be sent.
-  static Optional<Boolean> answers(Path namespace, String ip, Duration timeout) {
+  static Optional<Boolean> answers(Path namespace, String ip, int size, Duration timeout) {
     var address = Inet4Address.ofLiteral(ip);
     try {
       return Optional.of(
           new NetworkNamespace(namespace)
-              .call(() -> IcmpEcho.isAnswered(address, SMALL_PACKET, timeout)));
+              .call(() -> IcmpEcho.isAnswered(address, size, timeout)));
     } catch (IOException _) {
       return Optional.empty();
     }

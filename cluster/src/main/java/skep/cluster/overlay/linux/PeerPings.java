@@ -1,5 +1,6 @@
 package skep.cluster.overlay.linux;
 
+import skep.core.overlay.plan.Tunnel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,8 +13,8 @@ import skep.base.DepartedTasks;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
 
-/// Pings a few of the nodes that share a network with this node, for either the unencrypted or the
-/// encrypted networks. The peers take turns, and a silent peer is pinged again in the next round. A
+/// Pings a few of the nodes that this node reaches either in unencrypted networks or
+/// through the tunnel. The peers take turns, and a silent peer is pinged again in the next round. A
 /// peer's kernel answers the ping, so a busy or restarting daemon does not affect the result.
 final class PeerPings {
   static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -49,6 +50,11 @@ final class PeerPings {
       }
     }
     peers.remove(nodeId);
+    if (isEncrypted) {
+      for (var node : Tunnel.of(table, nodeId).map(Tunnel::peers).orElse(List.of())) {
+        peers.putIfAbsent(node.id(), new Peer(node.id(), "", Tunnel.ip(node)));
+      }
+    }
     var chosen = new ArrayList<Peer>();
     silent.stream()
         .flatMap(id -> Stream.ofNullable(peers.get(id)))

@@ -18,44 +18,48 @@ final class PortTunnel {
   private static final String HOST_IP = "169.254.77.1";
   private static final String NAMESPACE_IP = "169.254.77.2";
 
-  private volatile boolean isUp;
+  private volatile Optional<Tunnel> served = Optional.empty();
+  private boolean isRangeReserved;
 
   /// Whether other nodes can reach the published ports of this one.
   boolean isUp() {
-    return isUp;
+    return served.isPresent();
+  }
+
+  /// Sets whether nodes dial each other by their addresses in the tunnel. While the tunnel is
+  /// missing, these addresses must lead nowhere, and not to the host's default gateway.
+  void reserveRange(boolean isWanted) {
+    if (isWanted || isRangeReserved) {
+      isRangeReserved = isWanted;
+      onHost("route %s unreachable %s metric 4096\n".formatted(isWanted ? "replace" : "del", Tunnel.RANGE));
+    }
   }
 
   /// Makes the interfaces, routes and rules as they should be, or removes them.
-  ///
-  /// @param isWanted whether nodes dial each other by their addresses in the tunnel; without one,
-  ///   these must lead nowhere, and not to the host's default gateway
-  void serve(boolean isWanted, Optional<Tunnel> tunnel) {
-    if (isWanted) {
-      onHost("route replace unreachable %s metric 4096\n".formatted(Tunnel.RANGE));
-    }
+  void serve(Optional<Tunnel> tunnel) {
     var ports = tunnel.filter(Tunnel::hasPorts);
     if (ports.isPresent()) {
       connect(ports.get());
     } else if (exists()) {
       onHost("link del %s\n".formatted(ON_HOST));
     }
-    if (!isWanted && isUp) {
-      onHost("route del unreachable %s metric 4096\n".formatted(Tunnel.RANGE));
-    }
-    isUp = ports.isPresent();
+    served = ports;
   }
 
-  private static void connect(Tunnel tunnel) {
-    if (!exists()) {
+  private void connect(Tunnel tunnel) {
+    boolean isNew = !exists();
+    if (isNew) {
       onHost("link add %s type veth peer name %s netns skep\n".formatted(ON_HOST, TO_HOST));
       // Fails on a kernel without IPv6, where there is nothing to turn off.
       Subprocess.system("ip", "link", "set", ON_HOST, "addrgenmode", "none").run();
     }
-    HostCommands.requireSuccess(
-        HostCommands.runInNamespace(rules(tunnel.port()), "nft", "-f", "-"));
+    if (isNew || !served.equals(Optional.of(tunnel))) {
+ served = Optional.empty();
+ HostCommands.requireSuccess(HostCommands.runInNamespace(rules(tunnel.port()), "nft", "-f", "-"));
     inNamespace(
         "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\n"
             .formatted(TO_HOST, tunnel.portsMtu(), NAMESPACE_IP));
+}
     onHost(
         "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\nroute replace %4$s via %5$s\n"
             .formatted(ON_HOST, tunnel.portsMtu(), HOST_IP, Tunnel.RANGE, NAMESPACE_IP));

@@ -1,5 +1,10 @@
 package skep.cluster.overlay.linux;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import skep.text.Failures;
+import skep.cluster.seal.SealedFile;
+import java.lang.System.Logger.Level;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
 import skep.base.ProcessResult;
@@ -14,18 +19,35 @@ import skep.core.overlay.plan.Tunnel;
 final class WireGuard {
   static final String DEVICE = "skepwg";
 
-  private static final String PROBE = "skepwg0";
+  private static final System.Logger LOG = System.getLogger(WireGuard.class.getName());
+
+ private static final String PROBE = "skepwg0";
 
   private static final String DESCRIPTION = "tunnel of skep's encrypted networks";
 
   /// Units stop in reverse order, and containers need the tunnel until they have ended.
   private static final String BEFORE_DOCKER = "--property=Before=docker.service";
 
-  /// Only in memory, and in the device, from which the next daemon reads it.
+  private volatile Optional<SealedFile> keyFile = Optional.empty();
   private Optional<String> privateKey = Optional.empty();
+
+  /// What the device was last set up for.
+  private Optional<Tunnel> served = Optional.empty();
 
   private volatile String publicKey = "";
   private volatile boolean isInKernel;
+
+  /// Names the file in which the private key outlives a reboot, so that the node's peers know it
+  /// without a leader.
+  void keepKeyIn(SealedFile file) {
+    keyFile = Optional.of(file);
+  }
+
+  void reseal() throws IOException {
+    if (keyFile.isPresent()) {
+      keyFile.get().reseal();
+    }
+  }
 
   /// The node's public key; empty if the host has no WireGuard. Any thread may call it.
   String publicKey() {
@@ -45,15 +67,36 @@ final class WireGuard {
       if (!isInKernel && HostCommands.isUnderSystemd()) {
         orderEarlierProgram();
       }
-      privateKey =
-          output(HostCommands.runInNamespace("", "wg", "show", DEVICE, "private-key"))
-              .filter(key -> key.endsWith("="))
-              .or(() -> output(Subprocess.system("wg", "genkey").run()));
+      privateKey = keyFile.flatMap(WireGuard::storedKey).or(this::firstKey);
       publicKey =
           privateKey
               .flatMap(key -> output(Subprocess.system("wg", "pubkey").input(key).run()))
               .orElse("");
     }
+  }
+
+  private static Optional<String> storedKey(SealedFile file) {
+    try {
+      return Optional.of(new String(file.read(), US_ASCII));
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Takes the key of a device that an earlier release has built, or a new key, and stores it.
+  private Optional<String> firstKey() {
+    var key =
+        output(HostCommands.runInNamespace("", "wg", "show", DEVICE, "private-key"))
+            .filter(text -> text.endsWith("="))
+            .or(() -> output(Subprocess.system("wg", "genkey").run()));
+    try {
+      if (key.isPresent() && keyFile.isPresent()) {
+        keyFile.get().write(key.get().getBytes(US_ASCII));
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "the tunnel will need a leader after a reboot: " + Failures.message(e));
+    }
+    return key;
   }
 
   private boolean isSupported() {
@@ -78,12 +121,11 @@ final class WireGuard {
       }
       return;
     }
-    if (publicKey().isEmpty()) {
-      return; // Its networks have the reason.
+    if (exists && wanted.equals(served)) {
+      return;
     }
+    served = Optional.empty();
     var tunnel = wanted.get();
-    HostCommands.requireSuccess(
-        HostCommands.runInNamespace(guard(tunnel.port()), "nft", "-f", "-"));
     if (!exists) {
       create();
     }
@@ -98,13 +140,13 @@ final class WireGuard {
             "addr replace %s dev %s\nlink set %s mtu %d up\n"
                 .formatted(tunnel.address(), DEVICE, DEVICE, tunnel.mtu()),
             "ip",
-            "-batch",
-            "-"));
+            "-batch", "-"));
+    served = wanted;
   }
 
   /// Nothing else may put frames into encrypted networks: containers reach the namespace too.
-  private static String guard(int port) {
-    return """
+  static void guard(int vxlanPort) {
+    var rules = """
     add table inet skep_tunnel
     delete table inet skep_tunnel
     table inet skep_tunnel {
@@ -114,7 +156,8 @@ final class WireGuard {
       }
     }
     """
-        .formatted(port);
+        .formatted(vxlanPort);
+ HostCommands.requireSuccess(HostCommands.runInNamespace(rules, "nft", "-f", "-"));
   }
 
   private void create() {

@@ -1,5 +1,6 @@
 package skep.core.allocator;
 
+import skep.model.TunnelUse;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -12,8 +13,8 @@ import skep.model.Node;
 
 /// Decides which nodes are members of which networks: those with a task in the network that has not
 /// ended, or a plain container; for a network that the user made attachable, all. Each member gets
-/// an address in the network, and a number for its address in the tunnel; all nodes get one when
-/// published ports are encrypted. Deletes networks that are leaving after their last task.
+/// an address in the network, and a number for its address in the tunnel; all nodes get one when the
+/// tunnel connects them all. Deletes networks that are leaving after their last task.
 public final class NetworkMembers implements Reconciler {
 
   @Override
@@ -21,12 +22,12 @@ public final class NetworkMembers implements Reconciler {
     var plan = new PlanBuilder();
     var state = inputs.state();
     var networks = state.all(Network.KIND);
-    if (networks.isEmpty() && !state.hasPortTunnels()) {
+    if (networks.isEmpty() && !state.usesTunnel(TunnelUse.IDLE)) {
       return plan.plan();
     }
     var addresses = new NetworkAddresses(state);
     var members = new TreeSet<String>();
-    if (state.hasPortTunnels()) {
+    if (state.usesTunnel(TunnelUse.IDLE)) {
       members.addAll(state.nodes().keySet());
     }
     for (var network : networks.values()) {

@@ -96,7 +96,7 @@ public record Dirty(
         case Cluster _ -> {
           services.addAll(after.services().keySet());
           services.addAll(after.tasksOfService().keySet());
-          if (before.hasPortTunnels() != after.hasPortTunnels()) {
+          if (before.tunnelUse() != after.tunnelUse()) {
             nodes.addAll(after.nodes().keySet());
           }
         }

@@ -1,5 +1,6 @@
 package skep.core.reconcile;
 
+import skep.core.overlay.table.TunnelSwitch;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class Pass {
           // placed before the node's reboot is marked as finished.
           new RebootEnds(),
           new NetworkUpgrade(),
-          new NetworkMembers(),
+          new TunnelSwitch(), new NetworkMembers(),
           new StopTimeouts(),
           new TaskReaper(),
           new FileVersionReaper());

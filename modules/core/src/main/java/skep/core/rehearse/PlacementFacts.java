@@ -84,12 +84,7 @@ final class PlacementFacts {
   }
 
   private static Cluster cluster(Cluster cluster) {
-    return cluster
-        .redacted()
-        .withSpec(
-            ClusterSpec.defaults()
-                .withOrchestration(cluster.spec().orchestration())
-                .withEncryptPorts(cluster.spec().encryptPorts()));
+    return cluster.redacted().withSpec(ClusterSpec.defaults().withOrchestration(cluster.spec().orchestration())).withTunnelUse(cluster.tunnelUse());
   }
 
   private static Volume volume(Volume volume) {

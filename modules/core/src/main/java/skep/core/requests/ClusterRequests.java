@@ -1,5 +1,7 @@
 package skep.core.requests;
 
+import skep.model.ClusterSpec;
+import skep.model.TunnelUse;
 import static skep.core.requests.ControlHandler.inSequence;
 
 import java.net.InetAddress;
@@ -55,10 +57,8 @@ final class ClusterRequests {
     inSequence(update.version(), cluster.version());
     ServiceSpecCheck.size("swarm", update.spec(), Limits.SPEC_BYTES_MAX);
     update.spec().metricsAddress().ifPresent(this::checkMetricsAddress);
-    if (!update.spec().encryptPorts().equals(cluster.spec().encryptPorts())) {
-      update.spec().encryptPorts().ifPresent(this::checkPortTunnels);
-    }
-    draft.put(new ClusterTrust(draft, now).updated(cluster, update.spec(), update.secrets()));
+    var updated = new ClusterTrust(draft, now).updated(cluster, update.spec(), update.secrets());
+    draft.put(updated.withTunnelUse(tunnelUse(cluster.tunnelUse(), update.spec())));
     update.secrets().webhook().ifPresent(url -> setWebhook(cluster, url));
     return cluster.id();
   }
@@ -82,34 +82,14 @@ final class ClusterRequests {
     draft.put(Webhook.of(url, now, draft.nextVersion().index()).withMore(List.of(first)));
   }
 
-  /// Connections are not sent into tunnels that are not there yet.
-  ///
-  /// @param areUsed whether connections go through the tunnels from now on
-  private void checkPortTunnels(boolean areUsed) {
-    var nodes =
-        draft.state().nodes().values().stream()
-            .filter(node -> node.status().state() != NodeState.DOWN)
-            .toList();
-    var unable =
-        nodes.stream()
-            .filter(node -> !node.description().tunnelObstacle().isEmpty())
-            .map(node -> node.name() + " " + node.description().tunnelObstacle())
-            .sorted()
-            .toList();
-    if (!unable.isEmpty()) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "published ports cannot be encrypted: " + String.join("; ", unable),
-          "run `sudo modprobe wireguard` on these nodes");
+  /// A request only lowers the use of the tunnel, and `TunnelSwitch` raises it. The tunnel itself
+  /// stays for the connections that are open.
+  private TunnelUse tunnelUse(TunnelUse before, ClusterSpec spec) {
+    var wanted = spec.wantedTunnelUse();
+    if (wanted.includes(before)) {
+      return before;
     }
-    var waiting =
-        nodes.stream().filter(node -> !node.description().hasPortTunnel()).map(Node::name).toList();
-    if (areUsed && !waiting.isEmpty()) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "no tunnel yet on " + String.join(", ", waiting),
-          "SkepEncryptPorts=false builds the tunnels, true uses them");
-    }
+    return wanted == TunnelUse.NONE && draft.state().hasSeveralHosts() ? TunnelUse.IDLE : wanted;
   }
 
   private void checkMetricsAddress(String text) {

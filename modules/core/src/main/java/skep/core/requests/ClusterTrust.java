@@ -76,7 +76,8 @@ record ClusterTrust(Draft draft, Instant now) {
     if (!given.raft().equals(before.raft())) {
       given.raft().problem().ifPresent(ClusterTrust::refuse);
     }
-    var acme = given.acme().map(AcmeConfig::directory).orElse(AcmeConfig.LETS_ENCRYPT);
+    given.labelProblem().ifPresent(ClusterTrust::refuse);
+ var acme = given.acme().map(AcmeConfig::directory).orElse(AcmeConfig.LETS_ENCRYPT);
     if (!acme.matches("https://[^\\s/]+\\S*")) {
       throw ControlException.invalid(
           "the URL of an ACME server begins with https://, not '%s'".formatted(acme));

@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import skep.model.TunnelUse;
 import static skep.core.requests.ControlException.invalid;
 
 import java.time.Instant;
@@ -81,7 +82,8 @@ record NetworkRules(ClusterState state) {
     }
     checkOptions(spec);
     var network = Network.created(id, now, spec, vxlanId(), subnets(spec, services));
-    int mtu = NetworkMtu.of(network, state.nodes().values());
+    boolean isEncrypted = network.isEncrypted() || state.cluster().filter(it -> it.spec().wantedTunnelUse() == TunnelUse.ALL).isPresent();
+    int mtu = NetworkMtu.of(network, isEncrypted, state.nodes().values());
     if (network.hasIpv6() && mtu < NetworkMtu.IPV6_MIN) {
       throw invalid("invalid MTU '%d': IPv6 needs at least %d".formatted(mtu, NetworkMtu.IPV6_MIN));
     }

@@ -247,15 +247,18 @@ final class StackDeployment {
           () -> handler.createNetwork(spec, servicesIn(spec.name())));
       return;
     }
-    unchanged++;
-    if (!existing.get().spec().isAlike(spec)) {
+    var network = existing.get();
+    if (spec.driver().options().containsKey(Network.ENCRYPTED) && !network.isEncrypted()) {
+      network = keepEncrypted(network, spec);
+    } else {
+      unchanged++;
+    }
+    if (!network.spec().isAlike(spec)) {
       boolean isUp = request.services().stream().allMatch(it -> it.rules().deploysInOrder());
-      if ((spec.isInternal() && !existing.get().spec().isInternal())
-          || (spec.driver().options().containsKey(Network.ENCRYPTED)
-              && !existing.get().isEncrypted())) {
+      if (spec.isInternal() && !network.spec().isInternal()) {
         throw new ControlException(
             ControlException.Kind.PRECONDITION,
-            "the file makes network %s internal or encrypted, but a deployed network cannot change"
+            "the file makes network %s internal, but a deployed network cannot change"
                 .formatted(spec.name()),
             "run `skep stack rm %s`, and deploy again; nothing was changed"
                 .formatted(request.stack()));
@@ -265,6 +268,22 @@ final class StackDeployment {
                   .formatted(spec.name(), isUp ? "down -p" : "stack rm", request.stack())
               + " new deployment change them");
     }
+  }
+
+  /// Records that a network which the swarm's setting encrypts stays encrypted without that setting.
+  private Network keepEncrypted(Network network, NetworkSpec wanted) {
+    if (!draft.state().encrypts(network)) {
+      throw new ControlException(
+          ControlException.Kind.PRECONDITION,
+          "the file makes network %s encrypted, but the swarm's tunnel does not carry it yet".formatted(network.name()),
+          "run `skep swarm update --encrypt`, and deploy again; nothing was changed");
+    }
+    var kept = network.encrypted(wanted.driver().options().getOrDefault(Network.ENCRYPTED, ""));
+    change(StackChange.UPDATE, Network.KIND, network.name(), List.of("encrypted"), () -> {
+      draft.put(kept);
+      return kept.id();
+    });
+    return kept;
   }
 
   private List<ServiceSpec> servicesIn(String network) {

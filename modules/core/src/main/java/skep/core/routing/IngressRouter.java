@@ -1,5 +1,6 @@
 package skep.core.routing;
 
+import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class IngressRouter {
           .forEach(address -> addresses.add(IpRange.withoutLength(address)));
       addresses.add(node.status().addr());
       addresses.add(node.address());
-      if (state.hasPortTunnels()) {
+      if (state.tunnelUse().includes(TunnelUse.IDLE)) {
         node.tunnelAddress().ifPresent(addresses::add);
       }
       addresses.addAll(node.labelledAddresses());
@@ -473,23 +474,16 @@ public final class IngressRouter {
             .isPresent();
   }
 
-  /// Returns the address at which other nodes reach the tasks of `node`. The result is empty if the
-  /// address is unknown, or if the swarm encrypts this traffic and the node has no working tunnel.
-  private static String dialAddress(ClusterState state, Node node) {
-    if (!state.encryptsPorts()) {
-      return node.address();
-    }
-    return node.description().tunnelObstacle().isEmpty() ? node.tunnelAddress().orElse("") : "";
-  }
-
   /// Returns the backend through which proxies reach `port` of `task`. Returns empty until the
   /// task's agent has reported the port, and while the task's node has no usable address.
   private static Optional<Backend> backend(
       ClusterState state, Task task, PortConfig port, ClientAddress source) {
     var reported = task.status().portStatus().flatMap(PortStatus::ingress);
     var node = task.nodeId().flatMap(state::node);
-    var dialAddress = node.map(taskNode -> dialAddress(state, taskNode)).orElse("");
-    if (reported.isEmpty() || node.isEmpty() || dialAddress.isEmpty()) {
+    var address = node.map(Node::address).orElse("");
+    var tunnelAddress = node.flatMap(Node::tunnelAddress).orElse("");
+    boolean isEncrypted = state.usesTunnel(TunnelUse.PORTS);
+    if (reported.isEmpty() || node.isEmpty() || address.isEmpty() || (isEncrypted && tunnelAddress.isEmpty())) {
       return Optional.empty();
     }
     IngressAddress ingress = reported.get();
@@ -500,10 +494,8 @@ public final class IngressRouter {
             new Backend(
                 task.id(),
                 node.get().id(),
-                dialAddress,
-                mapping.publishedPort(),
+                address, mapping.publishedPort(),
                 ingress.address(),
-                port.targetPort(),
-                source));
+                port.targetPort(), source)).map(backend -> isEncrypted ? backend.throughTunnel(tunnelAddress) : backend);
   }
 }

@@ -1,5 +1,8 @@
 package skep.core.scheduler;
 
+import skep.core.overlay.table.TunnelSwitch;
+import skep.model.Node.NodeState;
+import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -54,15 +57,8 @@ sealed interface NodeFilter {
     if (!task.networks().isEmpty()) {
       filters.add(new Networks());
     }
-    boolean isEncrypted =
-        task.networks().stream()
-            .flatMap(each -> state.object(Network.KIND, each.network().id()).stream())
-            .anyMatch(Network::isEncrypted);
-    if (isEncrypted) {
+    if (needsTunnel(state, task)) {
       filters.add(new Encryption());
-    }
-    if (state.encryptsPorts() && task.endpoint().ports().stream().anyMatch(p -> !p.isHostMode())) {
-      filters.add(new PortTunnels());
     }
     if (DataMounts.hasVolumes(task.spec())) {
       addVolumes(new VolumeFacts(state), task, filters);
@@ -219,33 +215,33 @@ sealed interface NodeFilter {
     }
   }
 
-  /// The node can have encrypted networks.
+  /// Whether the task's traffic to another node would be encrypted, and there is such a node.
+  private static boolean needsTunnel(ClusterState state, Task task) {
+    boolean isEncrypted =
+        task.networks().stream()
+                .flatMap(each -> state.object(Network.KIND, each.network().id()).stream())
+                .anyMatch(state::encrypts)
+            || (state.tunnelUse().includes(TunnelUse.PORTS)
+                && task.endpoint().ports().stream().anyMatch(port -> !port.isHostMode()));
+    return isEncrypted
+        && state.hasSeveralHosts()
+        && state.nodes().values().stream()
+            .filter(node -> node.status().state() != NodeState.DOWN)
+            .skip(1)
+            .findAny()
+            .isPresent();
+  }
+
+  /// The node has WireGuard.
   record Encryption() implements NodeFilter {
     @Override
     public boolean check(NodeLoad load) {
-      return load.node()
-          .description()
-          .dataPath()
-          .filter(path -> !path.tunnelKey().isEmpty())
-          .isPresent();
+      return TunnelSwitch.lackOf(load.node()).isEmpty();
     }
 
     @Override
     public String explain(int nodes) {
-      return onNodes("no encrypted networks (install wireguard-tools)", nodes);
-    }
-  }
-
-  /// Other nodes can reach the node's published ports encrypted.
-  record PortTunnels() implements NodeFilter {
-    @Override
-    public boolean check(NodeLoad load) {
-      return load.node().description().hasPortTunnel();
-    }
-
-    @Override
-    public String explain(int nodes) {
-      return onNodes("published ports cannot be encrypted (skep doctor says why)", nodes);
+      return onNodes("no WireGuard tunnel (install wireguard-tools, or see skep status)", nodes);
     }
   }
 

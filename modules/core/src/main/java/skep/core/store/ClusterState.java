@@ -1,5 +1,7 @@
 package skep.core.store;
 
+import skep.model.Network;
+import skep.model.TunnelUse;
 import static java.util.Objects.requireNonNull;
 
 import io.avaje.jsonb.Json;
@@ -132,14 +134,27 @@ public record ClusterState(
     return cluster().map(cluster -> cluster.spec().servicesMay()).orElse(SocketAccess.READ);
   }
 
-  /// Whether nodes have tunnels for connections to published ports.
-  public boolean hasPortTunnels() {
-    return cluster().flatMap(cluster -> cluster.spec().encryptPorts()).isPresent();
+  /// Whether the swarm has traffic between hosts. The nodes of a demo share the loopback interface.
+  public boolean hasSeveralHosts() {
+    return nodes().size() > 1
+        && nodes().values().stream()
+            .map(Node::address)
+            .anyMatch(address -> !address.isEmpty() && !address.startsWith("127."));
   }
 
-  /// Whether new connections to published ports go through the nodes' tunnels only.
-  public boolean encryptsPorts() {
-    return cluster().flatMap(cluster -> cluster.spec().encryptPorts()).orElse(false);
+  /// Whether the swarm has a tunnel between all its hosts, and that tunnel is used at least for `use`.
+  public boolean usesTunnel(TunnelUse use) {
+    return tunnelUse().includes(use) && hasSeveralHosts();
+  }
+
+  /// Whether the packets of `network` go through the tunnel when they leave a node.
+  public boolean encrypts(Network network) {
+    return network.isEncrypted() || tunnelUse() == TunnelUse.ALL;
+  }
+
+  /// See [Cluster#tunnelUse].
+  public TunnelUse tunnelUse() {
+    return cluster().map(Cluster::tunnelUse).orElse(TunnelUse.NONE);
   }
 
   /// Absent until the swarm is initialised.

@@ -38,7 +38,7 @@ public final class NetworkUpgrade implements Reconciler {
   /// Empty until one of the network's nodes has reported it.
   private static Optional<Integer> mtuInUse(ClusterState state, Network network) {
     if (network.members().isEmpty()) {
-      return Optional.of(NetworkMtu.of(network, state.nodes().values()));
+      return Optional.of(NetworkMtu.of(network, network.isEncrypted(), state.nodes().values()));
     }
     return network.members().keySet().stream()
         .flatMap(id -> state.node(id).stream())

@@ -125,7 +125,7 @@ class NetworksPassTest {
     var able =
         Optional.of(
             new NodeDescription.DataPath(
-                "", 1500, "key2=", List.of(), false, false, Optional.empty()));
+                "", 1500, "key2=", List.of(), false, false, Optional.empty(), Optional.empty()));
     world.put(node.withDescription(node.description().withDataPath(able)));
     world.settle();
 

@@ -707,35 +707,13 @@ class ControlHandlerTest {
   }
 
   @Test
-  void ports_are_encrypted_once_every_node_has_a_tunnel() {
+  void the_label_for_encryption_is_true_or_false() {
     swarm();
-    tunnel("", false, false);
-    assertThatThrownBy(() -> encryptPorts(false))
-        .hasMessageContaining("m1 needs Linux 5.6 with WireGuard, and the package wireguard-tools");
-    tunnel("key=", false, true);
-    assertThatThrownBy(() -> encryptPorts(true)).hasMessageContaining("no WireGuard in its kernel");
-    tunnel("key=", true, false);
-    encryptPorts(false);
-    assertThatThrownBy(() -> encryptPorts(true)).hasMessageContaining("no tunnel yet on ");
-    tunnel("key=", true, true);
-    encryptPorts(true);
-    assertThat(draft.state().encryptsPorts()).isTrue();
-  }
+    var spec = ClusterSpec.defaults().withLabels(new TreeMap<>(Map.of(ClusterSpec.ENCRYPT_LABEL, "no")));
+    long version = draft.state().cluster().orElseThrow().version().index();
 
-  private void tunnel(String key, boolean isInKernel, boolean isUp) {
-    var path = new DataPath("", 1500, key, List.of(), isInKernel, isUp, Optional.empty());
-    var description = NodeDescription.ofLevel(Feature.LEVEL).withDataPath(Optional.of(path));
-    for (var node : draft.state().nodes().values()) {
-      draft.put(node.withDescription(description.withHostname(node.id())));
-    }
-  }
-
-  private void encryptPorts(boolean areUsed) {
-    var cluster = draft.state().cluster().orElseThrow();
-    var spec = ClusterSpec.defaults().withEncryptPorts(Optional.of(areUsed));
-    handler.handle(
-        new ControlRequest.UpdateCluster(
-            cluster.version().index(), spec, ClusterSecrets.NONE, Optional.empty()));
+    assertThatThrownBy(() -> handler.handle(new ControlRequest.UpdateCluster(version, spec, ClusterSecrets.NONE, Optional.empty())))
+        .hasMessageContaining("the label skep.encrypt must be true or false");
   }
 
   private void metricsAt(String address) {

@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +44,7 @@ class NetworkUnderlayTest {
 
   private static Node node(int mtu, HostRouting routing) {
     var node = World.node("n2");
-    var path = new DataPath("", mtu, "", List.of(), false, false, Optional.of(routing));
+    var path = new DataPath("", mtu, "", List.of(), false, false, Optional.of(routing), Optional.empty());
     return node.withDescription(node.description().withDataPath(Optional.of(path)));
   }
 
@@ -73,7 +74,7 @@ class NetworkUnderlayTest {
   private List<String> warnings() {
     world.settle();
     return NetworkWarnings.of(
-            world.state().nodes().values(), world.state().all(Network.KIND).values())
+            world.state().nodes().values(), world.state().all(Network.KIND).values(), TunnelUse.NONE)
         .stream()
         .map(NetworkWarning::text)
         .toList();
@@ -168,7 +169,7 @@ class NetworkUnderlayTest {
     world.put(node, joined);
 
     var warnings =
-        NetworkWarnings.of(List.of(World.node("n3"), node), List.of(isMember ? joined : network));
+        NetworkWarnings.of(List.of(World.node("n3"), node), List.of(isMember ? joined : network), TunnelUse.NONE);
     var plan =
         OverlayPlan.of(
             OverlayRouter.table(world.state()),

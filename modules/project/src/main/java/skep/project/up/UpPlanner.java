@@ -182,18 +182,16 @@ final class UpPlanner {
         context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)));
   }
 
-  /// Refuses the deployment if the Compose files make an existing network internal or encrypted. A
-  /// deployed network cannot change, so the deployment would report success while the traffic
-  /// stayed exposed.
+  /// Refuses the deployment if the Compose files make an existing network internal. A deployed
+  /// network cannot change in that way, so the deployment would report success while its containers
+  /// still reached the outside.
   private void requireSameProtection(Network network) {
     var wanted = app.specs().networks().get(network.name());
     if (wanted == null || !network.stack().equals(app.name())) {
       return;
     }
-    boolean encrypts = wanted.get("Options").fields().containsKey(Network.ENCRYPTED);
-    boolean lacksInternal = wanted.get("Internal").isTrue() && !network.spec().isInternal();
-    if (lacksInternal || (encrypts && !network.isEncrypted())) {
-      // `skep down` keeps a network that services of other stacks use, so the hint has to name
+    if (wanted.get("Internal").isTrue() && !network.spec().isInternal()) {
+// `skep down` keeps a network that services of other stacks use, so the hint has to name
       // those services.
       var others =
           context.get(ServicesApi.list()).stream()
@@ -203,8 +201,7 @@ final class UpPlanner {
       var firstStep = others.isEmpty() ? "" : "take %s out of the network, ".formatted(others);
       throw new UserError(
           Exit.CONFLICT,
-          "the files make network %s %s, but a deployed network cannot change"
-              .formatted(network.name(), lacksInternal ? "internal" : "encrypted"),
+          "the files make network %s internal, but a deployed network cannot change".formatted(network.name()),
           "%srun `skep down -p %s`, which keeps the data, and then `up` again; nothing was changed"
               .formatted(firstStep, app.name()));
     }

@@ -122,10 +122,13 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
       problem = obstacle(network, links);
     }
     if (underlay.isEmpty()) {
-      problem =
-          isEncrypted
-              ? "this node cannot encrypt: it needs WireGuard and the package wireguard-tools"
-              : "the address at which other nodes reach this one is not known";
+      problem = "the address at which other nodes reach this one is not known";
+    }
+    // Alone in a network, a node needs no tunnel. Where all nodes need one, the leader reports the lack.
+    if (isEncrypted
+        && network.members().size() > 1
+        && table.node(self.nodeId()).filter(it -> Tunnel.canEncrypt(it) || it.hasPortTunnel()).isEmpty()) {
+      problem = "this node cannot encrypt: it needs WireGuard and the package wireguard-tools";
     }
     if (!problem.isEmpty()) {
       return new NetworkSteps(
@@ -216,7 +219,7 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
   private static String underlay(OverlayTable table, OverlayNetwork network, String nodeId) {
     var node = table.node(nodeId);
     return network.settings().isEncrypted()
-        ? node.flatMap(Tunnel::ip).orElse("")
+        ? node.map(Tunnel::ip).orElse("")
         : node.map(OverlayNode::address).orElse("");
   }
 
@@ -316,7 +319,7 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
     for (var node : table.nodes()) {
       current.add(node.address());
       current.addAll(node.sources());
-      Tunnel.ip(node).ifPresent(current::add);
+      current.add(Tunnel.ip(node));
     }
     return LEARNED
         .matcher(fdb)

@@ -1,5 +1,6 @@
 package skep.core.overlay.plan;
 
+import skep.model.IpRange;
 import static java.util.stream.Collectors.joining;
 
 import java.util.Collection;
@@ -40,6 +41,8 @@ final class OverlayRules {
   /// Containers can send packets with any sender's address through these.
   private static final List<String> DOCKERS_BRIDGES = List.of("docker*", "br-*", "sk-*");
 
+  private static final List<String> FAMILIES = List.of("ip", "ip6");
+
   /// IP and TCP headers, which a segment's size does not count.
   private static final int HEADERS_V4 = 40;
 
@@ -47,38 +50,56 @@ final class OverlayRules {
 
   private OverlayRules() {}
 
-  /// On the host: what is in the bridges, and who may send VXLAN packets.
+  /// On the host: what is in the bridges, and who may send packets of VXLAN and of the tunnel.
   static OverlayPlan.Rules of(
       OverlayTable own, String nodeId, NodeNetworks has, Underlay underlay) {
-    var drop = "delete table bridge skep\ndelete table inet skep_vxlan\n";
-    var begin = "add table bridge skep\nadd table inet skep_vxlan\n" + drop;
-    if (own.networks().isEmpty()) {
+    var begin =
+        Stream.of("bridge skep", "inet skep_vxlan", "ip skep_ports")
+            .map("add table %1$s\ndelete table %1$s\n"::formatted)
+            .collect(joining());
+    var tunnel = Tunnel.of(own, nodeId);
+    if (own.networks().isEmpty() && tunnel.isEmpty()) {
       return new OverlayPlan.Rules("", begin);
     }
     var legs = new TreeSet<String>();
-    var ids = new TreeSet<Integer>();
-    var encrypted = new TreeSet<Integer>();
     for (var network : own.networks()) {
-      (network.settings().isEncrypted() ? encrypted : ids).add(network.settings().vxlanId());
       network.member(nodeId).stream()
           .flatMap(self -> self.legs().stream())
           .filter(leg -> !leg.contains(":"))
           .forEach(legs::add);
     }
     var text =
-        new StringBuilder("table bridge skep {\n")
-            .append("  set legs { type ipv4_addr; elements = { %s }; }\n".formatted(list(legs)))
-            .append(APART)
-            .append(clamps(own, nodeId, has, underlay))
-            .append("}\ntable inet skep_vxlan {\n  chain guard {\n")
+        "table bridge skep {\n  set legs { type ipv4_addr; %s}\n"
+                .formatted(legs.isEmpty() ? "" : "elements = { %s }; ".formatted(list(legs)))
+            + APART
+            + clamps(own, nodeId, has, underlay)
+            + "}\ntable inet skep_vxlan {\n"
+            + (own.networks().isEmpty() ? "" : vxlanGuard(own))
+            + tunnel.map(OverlayRules::tunnelGuard).orElse("")
+            + "}\n"
+            + tunnel.filter(Tunnel::hasPorts).map(OverlayRules::proxySources).orElse("");
+    var version = "rules_%08x".formatted(text.hashCode());
+    return new OverlayPlan.Rules(
+        version, begin + text + "add chain bridge skep %s\n".formatted(version));
+  }
+
+  private static String vxlanGuard(OverlayTable own) {
+    var ids = new TreeSet<Integer>();
+    var encrypted = new TreeSet<Integer>();
+    var memberIds = new TreeSet<String>();
+    for (var network : own.networks()) {
+      (network.settings().isEncrypted() ? encrypted : ids).add(network.settings().vxlanId());
+      network.members().forEach(member -> memberIds.add(member.nodeId()));
+    }
+    var members = own.nodes().stream().filter(node -> memberIds.contains(node.id())).toList();
+    var text =
+        new StringBuilder("  chain guard {\n")
             .append("    type filter hook prerouting priority raw; policy accept;\n")
             .append("    meta l4proto != udp accept\n")
-            .append(
-                "    udp dport != %d accept\n"
-                    .formatted(own.networks().getFirst().settings().port()));
+            .append("    udp dport != %d accept\n".formatted(own.vxlanPort()));
     // What containers send leaves with the address of this node, so it would get in elsewhere.
-    for (var family : List.of("ip", "ip6")) {
-      var known = addresses(own, family);
+    for (var family : FAMILIES) {
+      var known = addresses(members, family);
       text.append(
           known.isEmpty()
               ? "    meta nfproto %s fib daddr type != local accept\n"
@@ -95,16 +116,53 @@ final class OverlayRules {
     // Other programs of the host may use the same port.
     text.append("    fib daddr type local ")
         .append(ids.isEmpty() ? "accept\n" : "@th,96,24 != { %s } accept\n".formatted(list(ids)));
-    for (var family : List.of("ip", "ip6")) {
-      var known = addresses(own, family);
+    return text + onlyFrom(members);
+  }
+
+  /// WireGuard follows a key to any address. Without this rule, a copy of a node's disk would take
+  /// over that node's traffic.
+  private static String tunnelGuard(Tunnel tunnel) {
+    return """
+          chain tunnel {
+            type filter hook input priority filter - 10; policy accept;
+            meta l4proto != udp accept
+            udp dport != %d accept
+        """
+            .formatted(Tunnel.PORT)
+        + onlyFrom(tunnel.peers());
+  }
+
+  /// The end of a chain that drops what comes from other hosts than `nodes`.
+  private static String onlyFrom(List<OverlayNode> nodes) {
+    var text = new StringBuilder();
+    for (var family : FAMILIES) {
+      var known = addresses(nodes, family);
       if (!known.isEmpty()) {
         text.append("    %s saddr { %s } accept\n".formatted(family, list(known)));
       }
     }
-    text.append("    drop\n  }\n}\n");
-    var version = "rules_%08x".formatted(text.toString().hashCode());
-    return new OverlayPlan.Rules(
-        version, begin + text + "add chain bridge skep %s\n".formatted(version));
+    return text + "    drop\n  }\n";
+  }
+
+  /// A task sees the connections of another node's proxy come from that node's address in the swarm,
+  /// as it does without the tunnel. Applications trust these addresses as their proxies.
+  private static String proxySources(Tunnel tunnel) {
+    var pairs =
+        tunnel.peers().stream()
+            .filter(peer -> IpRange.parse(peer.swarmAddress()).filter(IpRange::isV4).isPresent())
+            .map(peer -> Tunnel.ip(peer) + " : " + peer.swarmAddress())
+            .toList();
+    return pairs.isEmpty()
+        ? ""
+        : """
+        table ip skep_ports {
+          chain sources {
+            type nat hook postrouting priority srcnat - 5; policy accept;
+            ip saddr %s snat to ip saddr map { %s }
+          }
+        }
+        """
+            .formatted(Tunnel.RANGE, list(pairs));
   }
 
   /// Lowers the MSS of TCP connections from and to this node in networks whose MTU its routes do
@@ -138,20 +196,13 @@ final class OverlayRules {
         .formatted(direction, vxlanId, family, mss);
   }
 
-  /// Those of members; the tunnel for published ports leads to other nodes too.
-  ///
   /// @param family `ip` or `ip6`
-  private static SortedSet<String> addresses(OverlayTable table, String family) {
-    var members = new TreeSet<String>();
-    table.networks().forEach(each -> each.members().forEach(it -> members.add(it.nodeId())));
+  private static SortedSet<String> addresses(List<OverlayNode> nodes, String family) {
     var addresses = new TreeSet<String>();
-    for (var node : table.nodes()) {
-      if (members.contains(node.id())) {
-        Stream.concat(Stream.of(node.address()), node.sources().stream())
-            .filter(address -> !address.isEmpty() && address.contains(":") == family.equals("ip6"))
-            .forEach(addresses::add);
-      }
-    }
+    nodes.stream()
+        .flatMap(node -> Stream.concat(Stream.of(node.address()), node.sources().stream()))
+        .filter(address -> !address.isEmpty() && address.contains(":") == family.equals("ip6"))
+        .forEach(addresses::add);
     return addresses;
   }
 

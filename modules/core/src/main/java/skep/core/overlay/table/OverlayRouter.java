@@ -1,5 +1,6 @@
 package skep.core.overlay.table;
 
+import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -74,7 +75,7 @@ public final class OverlayRouter {
   /// The nodes that other nodes can reach.
   public static List<OverlayNode> nodes(ClusterState state) {
     int mtu =
-        state.hasPortTunnels()
+        state.usesTunnel(TunnelUse.IDLE)
             ? NetworkMtu.underlay(state.nodes().values()) - NetworkMtu.WIREGUARD
             : 0;
     return state.nodes().values().stream()
@@ -85,7 +86,7 @@ public final class OverlayRouter {
                 node.number(),
                 node.description().dataPath().map(NodeDescription.DataPath::tunnelKey).orElse(""),
                 mtu,
-                sources(node)))
+                sources(node), node.address(), mtu > 0 && state.cluster().filter(TunnelSwitch::isPending).isPresent()))
         .filter(node -> !node.address().isEmpty())
         .toList();
   }
@@ -221,10 +222,10 @@ public final class OverlayRouter {
             network.ipam().configs().stream()
                 .map(config -> new OverlaySubnet(config.subnet(), config.gateway()))
                 .toList(),
-            NetworkMtu.of(network, state.nodes().values()),
+            NetworkMtu.of(network, network.isEncrypted(), state.nodes().values()),
             network.spec().isInternal(),
             network.spec().isAttachable(),
-            network.isEncrypted(),
+            state.encrypts(network),
             state.cluster().map(Cluster::dataPathPort).orElse(0),
             network.storedMtu().isPresent(),
             network.avoidsRoutes(),

@@ -46,6 +46,11 @@ public record OverlayTable(
     return named.isPresent() || begun.size() != 1 ? named : Optional.of(begun.getFirst());
   }
 
+  /// The UDP port of VXLAN, which all networks share.
+  public int vxlanPort() {
+    return networks.isEmpty() ? OverlaySettings.DEFAULT_PORT : networks.getFirst().settings().port();
+  }
+
   public Optional<OverlayNode> node(String id) {
     return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
   }
@@ -72,7 +77,9 @@ public record OverlayTable(
   /// @param tunnelKey public key of the node's WireGuard device; empty: it has none
   /// @param portTunnelMtu of the tunnel through which nodes reach each other's published ports; 0:
   ///   they do not. Also for nodes without a key, so that these do not dial past the tunnel
-  /// @param sources other addresses that its VXLAN packets may come from
+  /// @param sources other addresses that its packets may come from
+  /// @param swarmAddress the address that tasks see as the source of its proxy's connections
+  /// @param testsTunnel whether the node is to report which peers it reaches through the tunnel
   @Json
   public record OverlayNode(
       @Json.Property("ID") String id,
@@ -80,12 +87,15 @@ public record OverlayTable(
       @Json.Property("Number") int number,
       @Json.Property("TunnelKey") String tunnelKey,
       @Json.Property("PortTunnelMTU") int portTunnelMtu,
-      @Json.Property("Sources") List<String> sources) {
+      @Json.Property("Sources") List<String> sources,
+ @Json.Property("SwarmAddress") String swarmAddress,
+ @Json.Property("TestsTunnel") boolean testsTunnel) {
 
     public OverlayNode {
       id = Fields.need(id, "ID");
       address = IpRange.canonical(Fields.text(address));
       sources = Fields.list(sources);
+ swarmAddress = Fields.text(swarmAddress).isEmpty() ? address : swarmAddress;
       tunnelKey = Fields.text(tunnelKey);
     }
 

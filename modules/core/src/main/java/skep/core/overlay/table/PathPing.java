@@ -5,6 +5,7 @@ import io.avaje.jsonb.Json;
 /// The result of a ping from one node's address in an overlay network to another node's.
 ///
 /// @param peerId id of the other node
+/// @param networkId empty if the ping went to the other node's address in the tunnel
 /// @param isEncrypted whether the network is encrypted, so that the ping went through WireGuard's
 ///   port
 @Json

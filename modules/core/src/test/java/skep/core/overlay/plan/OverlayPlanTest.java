@@ -34,7 +34,7 @@ class OverlayPlanTest {
     for (int i = 1; i <= members; i++) {
       nodes.add(
           new OverlayNode(
-              "n" + i, "192.0.2." + i, i, isEncrypted ? "key" + i + "=" : "", 0, List.of()));
+              "n" + i, "192.0.2." + i, i, isEncrypted ? "key" + i + "=" : "", 0, List.of(), "", false));
       in.add(new OverlayMember("n" + i, List.of("10.0.1.25" + (5 - i)), List.of()));
     }
     var settings =
@@ -152,6 +152,7 @@ class OverlayPlanTest {
             PublicKey = key2=
             Endpoint = 192.0.2.2:51871
             AllowedIPs = 198.18.0.2/32
+            PersistentKeepalive = 25
             """);
     assertThat(Tunnel.of(table(2), "n1")).isEmpty();
   }
@@ -160,15 +161,15 @@ class OverlayPlanTest {
   void the_tunnel_for_published_ports_leads_to_all_nodes_that_can_encrypt() {
     var nodes =
         List.of(
-            new OverlayNode("n1", "192.0.2.1", 1, "key1=", 1420, List.of()),
-            new OverlayNode("n2", "192.0.2.2", 2, "key2=", 1420, List.of()),
-            new OverlayNode("n3", "192.0.2.3", 3, "", 1420, List.of()));
+            new OverlayNode("n1", "192.0.2.1", 1, "key1=", 1420, List.of(), "", false),
+            new OverlayNode("n2", "192.0.2.2", 2, "key2=", 1420, List.of(), "", false),
+            new OverlayNode("n3", "192.0.2.3", 3, "", 1420, List.of(), "", false));
     var table = new OverlayTable(1, nodes, List.of());
 
     var tunnel = Tunnel.of(table.of("n1"), "n1").orElseThrow();
     assertThat(tunnel.hasPorts()).isTrue();
     assertThat(tunnel.mtu()).isEqualTo(1420);
-    assertThat(tunnel.peers()).extracting(peer -> peer.ip()).containsExactly("198.18.0.2");
+    assertThat(tunnel.peers()).extracting(Tunnel::ip).containsExactly("198.18.0.2");
     assertThat(Tunnel.of(table.of("n3"), "n3")).isEmpty();
     assertThat(table.of("n3").nodes()).as("and n3 knows why").hasSize(3);
 
@@ -177,6 +178,40 @@ class OverlayPlanTest {
             OverlayPlan.of(withNetwork, "n1", nothing(HOST), ETHERNET).rules().orElseThrow().text())
         .as("n3 is in no network")
         .contains("ip saddr { 192.0.2.1, 192.0.2.2 } accept");
+  }
+
+  @Test
+  void only_peers_may_send_tunnel_packets_and_tasks_see_their_swarm_addresses() {
+    var nodes =
+        List.of(
+            new OverlayNode("n1", "192.0.2.1", 1, "key1=", 1420, List.of(), "", false),
+            new OverlayNode("n2", "192.0.2.2", 2, "key2=", 1420, List.of("203.0.113.2"), "10.0.0.2", false));
+
+    var plan = OverlayPlan.of(new OverlayTable(1, nodes, List.of()), "n1", nothing(HOST), ETHERNET);
+
+    assertThat(plan.rules().orElseThrow().text())
+        .contains(
+            "udp dport != 51871 accept\n    ip saddr { 192.0.2.2, 203.0.113.2 } accept\n    drop\n",
+            "snat to ip saddr map { 198.18.0.2 : 10.0.0.2 }");
+  }
+
+  @Test
+  void a_tested_tunnel_carries_the_networks_that_will_move_into_it() {
+    var nodes =
+        List.of(
+            new OverlayNode("n1", "192.0.2.1", 1, "key1=", 1420, List.of(), "", true),
+            new OverlayNode("n2", "192.0.2.2", 2, "key2=", 1420, List.of(), "", true));
+
+    assertThat(Tunnel.of(new OverlayTable(1, nodes, table(2).networks()), "n1").orElseThrow().mtu())
+        .isEqualTo(1500);
+  }
+
+  @Test
+  void a_node_that_is_alone_in_an_encrypted_network_needs_no_wireguard() {
+    var table = new OverlayTable(1, table(1).nodes(), table(1, true).networks());
+
+    assertThat(plan(table, nothing(HOST))).contains("link-netns skep").doesNotContain("cannot");
+    assertThat(Tunnel.of(table, "n1")).isEmpty();
   }
 
   private static OverlayTable withSettings(int mtu, boolean avoidsRoutes) {
@@ -241,8 +276,8 @@ class OverlayPlanTest {
         new OverlayTable(
             1,
             List.of(
-                new OverlayNode("n1", address, 1, "", 0, List.of()),
-                new OverlayNode("n2", peer, 2, "", 0, List.of())),
+                new OverlayNode("n1", address, 1, "", 0, List.of(), "", false),
+                new OverlayNode("n2", peer, 2, "", 0, List.of(), "", false)),
             table(2).networks());
     var host = "2: eth0    %s scope global\n".formatted(own);
     var device =
@@ -262,7 +297,7 @@ class OverlayPlanTest {
 
   @Test
   void members_may_send_from_each_of_their_source_addresses() {
-    var behindNat = new OverlayNode("n2", "203.0.113.2", 2, "", 0, List.of("192.0.2.2"));
+    var behindNat = new OverlayNode("n2", "203.0.113.2", 2, "", 0, List.of("192.0.2.2"), "", false);
     var table =
         new OverlayTable(1, List.of(table(2).nodes().getFirst(), behindNat), table(2).networks());
 
