@@ -302,11 +302,9 @@ final class ClientAddressTest {
 
   @Test
   @Order(8)
-  void clients_of_another_node_appear_as_its_address_in_the_tunnel() {
-    skep.typed(1, "swarm update --encrypt-ports").ok();
-    // Nodes that get their numbers together get them in the order of their random ids.
-    var number = skep.ok(1, "node", "inspect", "--format", "{{.SkepNumber}}", "docker-node01");
-    sees(3, "tcp " + address(1) + " 2525", "198.18.0." + number.strip());
+  void tasks_see_the_same_addresses_without_the_tunnel() {
+    skep.typed(1, "swarm update --encrypt=false").ok();
+    sees(3, "tcp " + address(1) + " 2525", address(1));
     sees(3, "tcp " + address(2) + " 2525", address(3));
     sees(3, "http " + address(2) + " 80", address(2));
   }

@@ -1,22 +1,21 @@
 package skep.cluster.dispatcher;
 
-import skep.core.overlay.table.OverlayTable;
-import skep.core.routing.IngressRouter;
-import skep.model.TunnelUse;
-import skep.model.Cluster;
-import java.util.LinkedHashMap;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import skep.core.overlay.plan.Tunnel;
-import skep.core.overlay.table.OverlayRouter;
+import skep.core.overlay.table.OverlayTable;
+import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
+import skep.model.Cluster;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.TunnelUse;
 import skep.protocol.NetworkProblem;
 
 /// Finds the blocked paths between nodes, for either the unencrypted or the encrypted networks. A
@@ -72,7 +71,10 @@ record BlockedPaths(
     var name = name(ends.getFirst());
     var other = ends.size() > 1 ? name(ends.getLast()) : "the other nodes";
     var withoutRules = ends.stream().filter(flushed::contains).map(this::name).findFirst();
-    int port = isEncrypted ? Tunnel.PORT : state.cluster().map(Cluster::dataPathPort).orElse(OverlayTable.EMPTY.vxlanPort());
+    int port =
+        isEncrypted
+            ? Tunnel.PORT
+            : state.cluster().map(Cluster::dataPathPort).orElse(OverlayTable.EMPTY.vxlanPort());
     var text =
         "no packet passes between %s and %s, probably because %s"
             .formatted(
@@ -84,7 +86,9 @@ record BlockedPaths(
     var users = new LinkedHashMap<String, List<String>>();
     for (var network : state.all(Network.KIND).values()) {
       var members = network.members().keySet();
-      if (state.encrypts(network) == isEncrypted && members.size() > 1 && members.containsAll(ends)) {
+      if (state.encrypts(network) == isEncrypted
+          && members.size() > 1
+          && members.containsAll(ends)) {
         users.put(network.name(), users(network, ends));
       }
     }
@@ -92,7 +96,14 @@ record BlockedPaths(
       users.put(Network.INGRESS, publishers(ends));
     }
     return users.entrySet().stream()
-        .map(each -> new NetworkProblem(ends.getFirst(), name, each.getKey(), text, fix(withoutRules, port), each.getValue()))
+        .map(each ->
+            new NetworkProblem(
+                ends.getFirst(),
+                name,
+                each.getKey(),
+                text,
+                fix(withoutRules, port),
+                each.getValue()))
         .toList();
   }
 

@@ -1,6 +1,5 @@
 package skep.cluster.dispatcher;
 
-import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Canary;
-import skep.model.Cluster;
 import skep.model.Maintenance;
 import skep.model.Middleware;
 import skep.model.Node;
@@ -27,6 +25,7 @@ import skep.model.Service;
 import skep.model.StoredFile.Config;
 import skep.model.Task;
 import skep.model.Trial;
+import skep.model.TunnelUse;
 
 /// The leader's ingress table, updated service by service. It is computed from the state, without
 /// the tasks that have finished lingering, and never stored; a new leader computes its own. Runs on

@@ -1,6 +1,5 @@
 package skep.cluster.dispatcher;
 
-import skep.core.overlay.table.TunnelSwitch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -13,6 +12,7 @@ import skep.cluster.session.SessionLink;
 import skep.core.overlay.table.OverlayChange;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
+import skep.core.overlay.table.TunnelSwitch;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Network;
@@ -119,7 +119,11 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
     return node != null
         && node.served > 0
         && (ping.networkId().isEmpty() || !node.problems.containsKey(ping.networkId()))
-        && state.node(nodeId).filter(it -> NodeAbility.of(it).takesWork()).filter(it -> !ping.isEncrypted() || TunnelSwitch.lackOf(it).isEmpty()).isPresent();
+        && state
+            .node(nodeId)
+            .filter(it -> NodeAbility.of(it).takesWork())
+            .filter(it -> !ping.isEncrypted() || TunnelSwitch.lackOf(it).isEmpty())
+            .isPresent();
   }
 
   /// Returns the problems that the nodes last reported for existing networks, followed by the

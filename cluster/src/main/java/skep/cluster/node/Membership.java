@@ -610,7 +610,6 @@ final class Membership {
     var engine = settings.engine().apply(identity.clusterId());
     var overlay = settings.overlay().apply(engine, identity.nodeId());
     overlay.sealWith(keys());
-    return new AgentRuntime.Means(engine, settings.dialer(), ingress, overlay,
-        settings.copier());
+    return new AgentRuntime.Means(engine, settings.dialer(), ingress, overlay, settings.copier());
   }
 }

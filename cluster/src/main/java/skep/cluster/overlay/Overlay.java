@@ -1,6 +1,5 @@
 package skep.cluster.overlay;
 
-import skep.cluster.seal.DataKeys;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import java.util.function.Consumer;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskNetworks;
+import skep.cluster.seal.DataKeys;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
 import skep.model.NodeDescription;
@@ -27,7 +27,14 @@ public interface Overlay {
         public Optional<NodeDescription.DataPath> dataPath() {
           return Optional.of(
               new NodeDescription.DataPath(
-                  "", 1500, "simulated", List.of(), true, true, Optional.empty(), Optional.empty()));
+                  "",
+                  1500,
+                  "simulated",
+                  List.of(),
+                  true,
+                  true,
+                  Optional.empty(),
+                  Optional.empty()));
         }
 
         @Override

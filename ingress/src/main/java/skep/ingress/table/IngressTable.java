@@ -326,7 +326,8 @@ public record IngressTable(
       @Json.Property("LocalAddress") String localAddress,
       @Json.Property("LocalPort") int localPort,
       @Json.Property("Source") ClientAddress source,
- @Json.Property("OuterAddress") Optional<String> outerAddress) implements BackendBuilder.With {
+      @Json.Property("OuterAddress") Optional<String> outerAddress)
+      implements BackendBuilder.With {
 
     public Backend {
       source = Fields.or(source, ClientAddress.GATEWAY);
@@ -334,7 +335,14 @@ public record IngressTable(
     }
 
     /// A task that other nodes reach without the tunnel.
-    public Backend(String taskId, String nodeId, String address, int port, String localAddress, int localPort, ClientAddress source) {
+    public Backend(
+        String taskId,
+        String nodeId,
+        String address,
+        int port,
+        String localAddress,
+        int localPort,
+        ClientAddress source) {
       this(taskId, nodeId, address, port, localAddress, localPort, source, Optional.empty());
     }
 
@@ -366,8 +374,9 @@ public record IngressTable(
     /// The IP address at which node `node` reaches the task.
     public String addressFrom(String node) {
       if (isDirectFrom(node)) {
- return localAddress; }
- return isOn(node) ? nodeAddress() : address;
+        return localAddress;
+      }
+      return isOn(node) ? nodeAddress() : address;
     }
 
     /// The port at which node `node` reaches the task.

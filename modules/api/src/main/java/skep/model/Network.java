@@ -138,7 +138,8 @@ public record Network(
   public Network encrypted(String value) {
     var options = new TreeMap<>(spec.driver().options());
     options.put(ENCRYPTED, value);
-    return withSpec(spec.withDriver(new NetworkDriver(spec.driver().name(), options))).withDriverOption(ENCRYPTED, value);
+    return withSpec(spec.withDriver(new NetworkDriver(spec.driver().name(), options)))
+        .withDriverOption(ENCRYPTED, value);
   }
 
   public boolean hasIpv6() {
@@ -183,8 +184,8 @@ public record Network(
   ///
   /// @param ipam subnets that the user chose; empty: the leader chooses
   @Json
-@RecordBuilder
- public record NetworkSpec(
+  @RecordBuilder
+  public record NetworkSpec(
       @Json.Property("Name") String name,
       @Json.Property("Labels") SortedMap<String, String> labels,
       @Json.Property("DriverConfiguration") NetworkDriver driver,
@@ -193,7 +194,8 @@ public record Network(
       @Json.Property("Attachable") boolean isAttachable,
       @Json.Property("Ingress") boolean isIngress,
       @Json.Property("IPAMOptions") IpamOptions ipam,
-      @Json.Property("Scope") String scope) implements NetworkSpecBuilder.With {
+      @Json.Property("Scope") String scope)
+      implements NetworkSpecBuilder.With {
 
     public NetworkSpec {
       name = Fields.text(name);

@@ -52,9 +52,9 @@ public record Node(
   public static final String REMOVAL_LABEL = "skep.removing";
 
   /// The UDP port of the tunnel on every node.
- public static final int TUNNEL_PORT = 51_871;
+  public static final int TUNNEL_PORT = 51_871;
 
-/// Start of every address in the tunnel.
+  /// Start of every address in the tunnel.
   private static final String IN_TUNNEL = "198.18.";
 
   public Node {

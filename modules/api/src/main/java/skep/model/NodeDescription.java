@@ -127,14 +127,14 @@ public record NodeDescription(
       @Json.Property("TunnelInKernel") boolean isTunnelInKernel,
       @Json.Property("PortTunnel") boolean hasPortTunnel,
       @Json.Property("Routing") Optional<HostRouting> routing,
- @Json.Property("Tunnel") Optional<TunnelReport> tunnel) {
+      @Json.Property("Tunnel") Optional<TunnelReport> tunnel) {
 
     public DataPath {
       address = Fields.text(address);
       tunnelKey = Fields.text(tunnelKey);
       containers = Fields.list(containers);
       routing = Fields.option(routing);
- tunnel = Fields.option(tunnel);
+      tunnel = Fields.option(tunnel);
     }
 
     /// The same at an address that the operator chose; empty: the node's own.

@@ -1,6 +1,5 @@
 package skep.health;
 
-import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +9,7 @@ import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.TunnelUse;
 import skep.spec.NetworkMtu;
 
 /// Finds where the swarm's networks and addresses do not match the links of its hosts.
@@ -20,7 +20,8 @@ public final class NetworkWarnings {
   /// @param hint what to do about it
   public record NetworkWarning(String text, String hint) {}
 
-  public static List<NetworkWarning> of(Collection<Node> nodes, Collection<Network> networks, TunnelUse tunnel) {
+  public static List<NetworkWarning> of(
+      Collection<Node> nodes, Collection<Network> networks, TunnelUse tunnel) {
     var warnings = new ArrayList<NetworkWarning>();
     for (var node : nodes) {
       if (node.status().state() != NodeState.READY) {
@@ -39,10 +40,12 @@ public final class NetworkWarnings {
 
   /// A network that has moved into the tunnel keeps its MTU, and WireGuard fragments its largest
   /// packets. The swarm has tested that before the switch, so it is no reason for a warning.
-  private static Optional<NetworkWarning> mtu(Node node, Network network, boolean isSwarmEncrypted) {
+  private static Optional<NetworkWarning> mtu(
+      Node node, Network network, boolean isSwarmEncrypted) {
     int mtu = network.storedMtu().or(network::mtu).orElse(0);
     int fitting = NetworkMtu.fitting(node, network.isEncrypted() || isSwarmEncrypted).orElse(mtu);
-    if (NetworkMtu.fitting(node, network.isEncrypted()).orElse(mtu) >= mtu || network.members().size() < 2) {
+    if (NetworkMtu.fitting(node, network.isEncrypted()).orElse(mtu) >= mtu
+        || network.members().size() < 2) {
       return Optional.empty();
     }
 

@@ -94,8 +94,8 @@ public enum ProblemKind {
   PATH_BLOCKED(Subject.NETWORK, Impact.OUTAGE),
   /// A user's key expires soon, or has just expired.
   KEY_EXPIRING(Subject.SWARM, Impact.OTHER),
- /// The swarm is to encrypt the traffic between its nodes, and has not switched yet.
- ENCRYPTION_PENDING(Subject.SWARM, Impact.OTHER);
+  /// The swarm is to encrypt the traffic between its nodes, and has not switched yet.
+  ENCRYPTION_PENDING(Subject.SWARM, Impact.OTHER);
 
   /// What an error of a kind means for the services that it affects.
   public enum Impact {

@@ -47,7 +47,10 @@ public final class NetworkMtu {
 
   /// The network's stored MTU, or else the largest that fits all nodes.
   public static int of(Network network, boolean isEncrypted, Collection<Node> nodes) {
-    return network.storedMtu().or(network::mtu).orElseGet(() -> largest(network, isEncrypted, nodes));
+    return network
+        .storedMtu()
+        .or(network::mtu)
+        .orElseGet(() -> largest(network, isEncrypted, nodes));
   }
 
   private static int largest(Network network, boolean isEncrypted, Collection<Node> nodes) {

@@ -1,9 +1,5 @@
 package skep.shell.swarm;
 
-import skep.health.ProblemKind;
-import skep.model.ClusterSpec;
-import java.util.function.BooleanSupplier;
-import java.util.LinkedHashMap;
 import static skep.shell.command.Command.Option.flag;
 import static skep.shell.command.Command.Option.value;
 
@@ -12,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.ManagersApi;
@@ -23,10 +21,11 @@ import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.common.Wait;
+import skep.health.ProblemKind;
 import skep.model.Cluster;
+import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Node;
-import skep.model.Node.NodeState;
 import skep.model.NodeDescription.TlsInfo;
 import skep.model.Service;
 import skep.model.SocketAccess;
@@ -49,7 +48,7 @@ public final class SwarmTrustCommands {
       value(
           "--cert-expiry", "duration", "Validity period for node certificates (default 2160h0m0s)");
   private static final String ENCRYPT = "--encrypt";
- private static final String ENCRYPT_PORTS = "--encrypt-ports";
+  private static final String ENCRYPT_PORTS = "--encrypt-ports";
   private static final String METRICS = "--metrics-addr";
   private static final String SOCKET_ACCESS = "--socket-access";
   private static final String WEBHOOK = "--webhook";
@@ -120,13 +119,22 @@ public final class SwarmTrustCommands {
                 CERT_EXPIRY,
                 PoolFlags.RANGES,
                 PoolFlags.SIZE,
-                flag("--detach", "-d", "Do not wait for encryption to begin, or for a new webhook's first notice"),
+                flag(
+                    "--detach",
+                    "-d",
+                    "Do not wait for encryption to begin, or for a new webhook's first notice"),
                 value(
                     "--dispatcher-heartbeat",
                     "duration",
                     "Dispatcher heartbeat period (default 1s)"),
-                flag(ENCRYPT, "", "Encrypt all traffic between the nodes (true|false, default true)"),
- flag(ENCRYPT_PORTS, "", "Encrypt ports and routes even with --encrypt=false (true|false)"),
+                flag(
+                    ENCRYPT,
+                    "",
+                    "Encrypt all traffic between the nodes (true|false, default true)"),
+                flag(
+                    ENCRYPT_PORTS,
+                    "",
+                    "Encrypt ports and routes even with --encrypt=false (true|false)"),
                 IngressSettings.DEADLINE,
                 IngressSettings.GRACE,
                 value(
@@ -290,23 +298,31 @@ public final class SwarmTrustCommands {
     return Exit.OK;
   }
 
-  /// Waits until the leader has switched, if the user has turned encryption on, and then says what is
-  /// encrypted.
+  /// Waits until the leader has switched, if the user has turned encryption on, and then says what
+  /// is encrypted.
   private static Exit awaitEncryption(CommandContext context, Arguments arguments) {
-    BooleanSupplier hasSwitched = () -> {
-      var cluster = context.get(ManagersApi.swarm());
-      return cluster.tunnelUse().includes(cluster.spec().wantedTunnelUse());
-    };
-    if (arguments.isOn("--detach") ) {
+    BooleanSupplier hasSwitched =
+        () -> {
+          var cluster = context.get(ManagersApi.swarm());
+          return cluster.tunnelUse().includes(cluster.spec().wantedTunnelUse());
+        };
+    if (arguments.isOn("--detach")) {
       return Exit.OK;
     }
     var exit =
         arguments.isOn(ENCRYPT) || arguments.isOn(ENCRYPT_PORTS)
             ? new Wait(context.pacer(), SWITCH_TIMEOUT, SWITCH_POLL)
-                .until(context, "the swarm switches once it can; see `skep status`", hasSwitched, () -> failSwitch(context))
+                .until(
+                    context,
+                    "the swarm switches once it can; see `skep status`",
+                    hasSwitched,
+                    () -> failSwitch(context))
             : Exit.OK;
     if (exit == Exit.OK) {
-      context.line("Encrypted between the nodes: " + context.get(ManagersApi.swarm()).tunnelUse().encrypted() + ".");
+      context.line(
+          "Encrypted between the nodes: "
+              + context.get(ManagersApi.swarm()).tunnelUse().encrypted()
+              + ".");
     }
     return exit;
   }
@@ -314,7 +330,8 @@ public final class SwarmTrustCommands {
   private static Exit failSwitch(CommandContext context) {
     for (var problem : context.get(ManagersApi.status()).problems()) {
       if (problem.kind().equals(ProblemKind.ENCRYPTION_PENDING.word())) {
-        throw new UserError(Exit.TIMED_OUT, problem.text(), problem.fix() + "; the swarm then switches by itself");
+        throw new UserError(
+            Exit.TIMED_OUT, problem.text(), problem.fix() + "; the swarm then switches by itself");
       }
     }
     return Exit.OK; // The swarm has switched since the last check.

@@ -1,7 +1,5 @@
 package skep.shell.system;
 
-import skep.model.Cluster;
-import skep.model.TunnelUse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -45,9 +43,11 @@ import skep.health.ServiceHealth;
 import skep.health.problems.ProblemList;
 import skep.health.problems.SwarmReports;
 import skep.health.problems.SwarmView;
+import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Service;
+import skep.model.TunnelUse;
 import skep.project.env.DeployRights;
 import skep.project.stack.DatabaseWarnings;
 import skep.protocol.ProbeReport;
@@ -220,9 +220,8 @@ final class DoctorCommand {
         });
     check(
         DoctorCheck.TUNNELS,
-        () ->
-            SwarmFindings.tunnels(tunnelUse(), context.get(NodesApi.list())));
-boolean isLimited = isLimited();
+        () -> SwarmFindings.tunnels(tunnelUse(), context.get(NodesApi.list())));
+    boolean isLimited = isLimited();
     if (!isLimited && exit == Exit.OK) {
       check(DoctorCheck.IMAGES, this::registryLogins);
     }
@@ -358,7 +357,11 @@ boolean isLimited = isLimited();
   }
 
   private TunnelUse tunnelUse() {
-    return context.get(SystemApi.membership()).cluster().map(Cluster::tunnelUse).orElse(TunnelUse.NONE);
+    return context
+        .get(SystemApi.membership())
+        .cluster()
+        .map(Cluster::tunnelUse)
+        .orElse(TunnelUse.NONE);
   }
 
   private List<Finding> networkWarnings() {

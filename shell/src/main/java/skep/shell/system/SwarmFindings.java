@@ -1,7 +1,5 @@
 package skep.shell.system;
 
-import skep.model.NodeDescription.DataPath;
-import skep.model.TunnelUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +23,8 @@ import skep.health.problems.ProblemList;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
+import skep.model.NodeDescription.DataPath;
+import skep.model.TunnelUse;
 import skep.protocol.EngineSocketTask;
 import skep.protocol.UserRequests.LoginCheck;
 import skep.shell.system.Finding.Grade;
@@ -205,23 +205,30 @@ public final class SwarmFindings {
     return findings;
   }
 
-  /// Says what is encrypted between the nodes. The list of problems names the nodes without a tunnel.
+  /// Says what is encrypted between the nodes. The list of problems names the nodes without a
+  /// tunnel.
   public static List<Finding> tunnels(TunnelUse use, List<Node> nodes) {
     var ready = nodes.stream().filter(node -> node.status().state() == NodeState.READY).toList();
-    if (nodes.size() < 2 || !use.includes(TunnelUse.PORTS) || !ready.stream().allMatch(node -> node.description().canEncrypt())) {
+    if (nodes.size() < 2
+        || !use.includes(TunnelUse.PORTS)
+        || !ready.stream().allMatch(node -> node.description().canEncrypt())) {
       return List.of();
     }
     var slow =
         ready.stream()
-            .filter(node -> node.description().dataPath().filter(DataPath::isTunnelInKernel).isEmpty())
+            .filter(
+                node -> node.description().dataPath().filter(DataPath::isTunnelInKernel).isEmpty())
             .map(Node::name)
             .sorted()
             .toList();
     return List.of(
         Finding.ok(
             DoctorCheck.TUNNELS,
-            "encrypted between the nodes: " + use.encrypted()
-                + (slow.isEmpty() ? "" : "; with the slower wireguard-go on " + String.join(", ", slow))));
+            "encrypted between the nodes: "
+                + use.encrypted()
+                + (slow.isEmpty()
+                    ? ""
+                    : "; with the slower wireguard-go on " + String.join(", ", slow))));
   }
 
   /// @param tasks whose containers have the Docker Engine's own socket

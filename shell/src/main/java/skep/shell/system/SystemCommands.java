@@ -1,7 +1,5 @@
 package skep.shell.system;
 
-import skep.model.Cluster;
-import skep.model.TunnelUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,9 +10,10 @@ import skep.client.DaemonInfo.SwarmInfo;
 import skep.common.Exit;
 import skep.common.SystemApi;
 import skep.common.UserError;
-import skep.model.ClusterSpec;
+import skep.model.Cluster;
 import skep.model.ClusterSpec.IngressConfig;
 import skep.model.ModelJson;
+import skep.model.TunnelUse;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -202,7 +201,7 @@ public final class SystemCommands {
     }
 
     private static void settings(Lines lines, Cluster cluster) {
- var spec = cluster.spec();
+      var spec = cluster.spec();
       lines.add("  Orchestration:");
       lines.add("   Task History Retention Limit: " + spec.orchestration().historyLimit());
       lines.add("  Raft:");
@@ -216,7 +215,7 @@ public final class SystemCommands {
       lines.add("  Worker Access: " + spec.workersMay().wire());
       lines.add("  Socket Access: " + spec.servicesMay().wire());
       lines.add("  Encrypted Networks: " + cluster.tunnelUse().includes(TunnelUse.ALL));
- lines.add("  Encrypted Ports: " + cluster.tunnelUse().includes(TunnelUse.PORTS));
+      lines.add("  Encrypted Ports: " + cluster.tunnelUse().includes(TunnelUse.PORTS));
       lines.given("  Metrics Address: ", spec.metricsAddress().orElse(""));
       var ingress = spec.ingress().orElse(IngressConfig.DEFAULTS);
       lines.given("  Trusted Proxies: ", String.join(", ", ingress.trustedProxies()));

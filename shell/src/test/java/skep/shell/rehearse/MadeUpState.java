@@ -57,7 +57,14 @@ public final class MadeUpState {
                   .withDataPath(
                       Optional.of(
                           new NodeDescription.DataPath(
-                              "", 1500, "", List.of(), false, false, Optional.empty(), Optional.empty())))));
+                              "",
+                              1500,
+                              "",
+                              List.of(),
+                              false,
+                              false,
+                              Optional.empty(),
+                              Optional.empty())))));
       draft.put(SampleRecords.nodeVolumes(node.id(), NOW, new TreeMap<>()));
     }
   }

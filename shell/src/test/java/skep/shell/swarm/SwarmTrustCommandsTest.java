@@ -135,7 +135,9 @@ class SwarmTrustCommandsTest {
   void update_turns_encryption_off_with_a_label() {
     var api = unlocked();
 
-    Run.of(api, "swarm update --encrypt=false --encrypt-ports --detach").exits(0).prints("Swarm updated.\n");
+    Run.of(api, "swarm update --encrypt=false --encrypt-ports --detach")
+        .exits(0)
+        .prints("Swarm updated.\n");
 
     assertThat(api.body("POST /swarm/update"))
         .contains("\"skep.encrypt\":\"false\"", "\"SkepEncryptPorts\":true");

@@ -17,7 +17,6 @@ import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
-import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PortConfig;
@@ -113,9 +112,9 @@ final class ProbePlan {
   private int mtu(OverlayNetwork network, Node node) {
     int mtu = network.settings().mtu();
     return Math.min(mtu, NetworkMtu.fitting(node, network.settings().isEncrypted()).orElse(mtu));
- }
+  }
 
-private static Stream<Probe> name(Node node, OverlayNetwork network) {
+  private static Stream<Probe> name(Node node, OverlayNetwork network) {
     return network.services().stream()
         .filter(service -> !service.tasks().isEmpty())
         .map(service ->

@@ -1,8 +1,5 @@
 package skep.cluster.api.swarm;
 
-import skep.model.Network;
-import skep.model.TunnelUse;
-import skep.core.overlay.table.TunnelSwitch;
 import static java.util.stream.Collectors.joining;
 
 import java.time.Duration;
@@ -13,13 +10,15 @@ import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.cluster.api.images.LoginChecks;
 import skep.core.orchestrator.Capacity;
+import skep.core.overlay.table.TunnelSwitch;
 import skep.core.requests.ExpiringKeys;
-import skep.health.NodeHealth;
 import skep.health.ProblemKind;
 import skep.health.QuorumState;
 import skep.health.QuorumText;
+import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.TunnelUse;
 import skep.model.User;
 import skep.model.Webhook;
 import skep.protocol.ManagerReport;
@@ -216,7 +215,9 @@ final class StatusProblems {
     for (var node : state.nodes().values()) {
       boolean isNeeded =
           state.usesTunnel(TunnelUse.PORTS)
-              || (node.description().canEncrypt() && state.all(Network.KIND).values().stream().anyMatch(it -> it.isEncrypted() && it.members().containsKey(node.id())));
+              || (node.description().canEncrypt()
+                  && state.all(Network.KIND).values().stream()
+                      .anyMatch(it -> it.isEncrypted() && it.members().containsKey(node.id())));
       if (isNeeded && node.status().state() == NodeState.READY) {
         TunnelSwitch.lackOf(node).ifPresent(lack -> tunnel(node, lack));
       }
@@ -228,7 +229,13 @@ final class StatusProblems {
     var name = node.name();
     problems.add(
         ReportedProblem.of(
-            ProblemKind.TUNNEL_MISSING.word(), node.id(), name, true, cause, name + " " + cause, lack.fix()));
+            ProblemKind.TUNNEL_MISSING.word(),
+            node.id(),
+            name,
+            true,
+            cause,
+            name + " " + cause,
+            lack.fix()));
   }
 
   private void webhook(Webhook webhook) {

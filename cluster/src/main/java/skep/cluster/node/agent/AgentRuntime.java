@@ -248,7 +248,8 @@ public final class AgentRuntime implements AutoCloseable {
   /// Seals project files, web certificates and the tunnel's key with the current data key. Blocks.
   public void reseal() throws IOException {
     services.reseal();
-    means.ingress().reseal(); means.overlay().reseal();
+    means.ingress().reseal();
+    means.overlay().reseal();
   }
 
   /// Why background jobs fail, for the operator.

@@ -80,7 +80,9 @@ public record Founding(
     if (spec.caConfig().expiry().compareTo(minExpiry) < 0) {
       throw ControlException.invalid("minimum certificate expiry time is: 1h0m0s");
     }
-    spec.raft().problem().or(spec::labelProblem)
+    spec.raft()
+        .problem()
+        .or(spec::labelProblem)
         .ifPresent(problem -> {
           throw ControlException.invalid(problem);
         });

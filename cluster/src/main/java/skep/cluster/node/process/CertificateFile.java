@@ -1,20 +1,14 @@
 package skep.cluster.node.process;
 
-import skep.cluster.seal.SealedFile;
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.avaje.jsonb.Json;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
-import skep.base.AtomicFile;
 import skep.cluster.seal.DataKeys;
+import skep.cluster.seal.SealedFile;
 import skep.model.Certificate;
 import skep.model.ModelJson;
 import skep.text.Failures;
@@ -26,8 +20,8 @@ record CertificateFile(Path file, DataKeys keys) {
   static final String NAME = "web-certificates";
 
   private static final System.Logger LOG = System.getLogger(CertificateFile.class.getName());
-  
-/// Content of the file.
+
+  /// Content of the file.
   @Json
   record Kept(
       @Json.Property("SwarmID") String swarmId,

@@ -1,8 +1,5 @@
 package skep.cluster.overlay.linux;
 
-import skep.core.overlay.plan.Tunnel;
-import skep.cluster.seal.DataKeys;
-import skep.cluster.seal.SealedFile;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.NetworkInterface;
@@ -30,6 +27,9 @@ import skep.cluster.loop.EventLoop;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.overlay.OwnAddress;
+import skep.cluster.seal.DataKeys;
+import skep.cluster.seal.SealedFile;
+import skep.core.overlay.plan.Tunnel;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
 import skep.model.ModelJson;
@@ -59,9 +59,9 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   public static final String FILE = "overlay.json";
 
   /// The name of the file in the state directory that holds the tunnel's private key.
- static final String KEY_FILE = "tunnel-key";
+  static final String KEY_FILE = "tunnel-key";
 
- static final String CLIENTS_FILE = "overlay-clients.json";
+  static final String CLIENTS_FILE = "overlay-clients.json";
 
   private static final System.Logger LOG = System.getLogger(LinuxOverlay.class.getName());
 
@@ -80,7 +80,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private final ThreadLoop loop = new ThreadLoop("skep-overlay", bug -> failed.complete(bug));
   private final NetworkServices services;
   private final WireGuard wireGuard = new WireGuard();
- private final OverlayBuilder builder;
+  private final OverlayBuilder builder;
   private final PlainContainers plain;
   private final List<PeerPings> pings;
   private volatile BiConsumer<List<PathPing>, Boolean> whenPinged = (_, _) -> {};
@@ -128,17 +128,24 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         new NetworkServices(nodeId, NAMESPACE, tableFile.resolveSibling(CLIENTS_FILE), loop::fail);
     this.builder =
         new OverlayBuilder(
-            engine, nodeId, loop, wireGuard, () -> table, services::rebuilt, () -> whenDataPathChanges.run());
+            engine,
+            nodeId,
+            loop,
+            wireGuard,
+            () -> table,
+            services::rebuilt,
+            () -> whenDataPathChanges.run());
     this.plain = new PlainContainers(engine, nodeId, loop, () -> whenDataPathChanges.run());
     Function<String, Optional<Boolean>> answers =
         ip -> OverlayProbes.answers(NAMESPACE, ip, OverlayProbes.SMALL_PACKET, PeerPings.TIMEOUT);
     this.pings =
         List.of(new PeerPings(nodeId, false, answers), new PeerPings(nodeId, true, answers));
-    }
+  }
 
   @Override
   public void sealWith(DataKeys keys) {
-    wireGuard.keepKeyIn(new SealedFile(tableFile.resolveSibling(KEY_FILE), keys, "skep tunnel key"));
+    wireGuard.keepKeyIn(
+        new SealedFile(tableFile.resolveSibling(KEY_FILE), keys, "skep tunnel key"));
     var last = loadTable();
     last.ifPresent(plain::resume);
     loop.execute(() -> last.ifPresent(this::resume));
@@ -257,7 +264,8 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
           if (!results.isEmpty()) {
             // Only the pings of networks pass Docker's rules.
             var bridged = results.stream().filter(ping -> !ping.networkId().isEmpty()).toList();
-            boolean isSilent = !bridged.isEmpty() && bridged.stream().noneMatch(PathPing::isAnswered);
+            boolean isSilent =
+                !bridged.isEmpty() && bridged.stream().noneMatch(PathPing::isAnswered);
             whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules());
           }
           tested.ifPresent(this::testTunnel);
@@ -286,8 +294,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
           serviceProblems = services.serve(table);
           plain.follow(table);
           whenDone.run();
-          if (!peers(before).containsAll(peers(table)) || !before.nodes().containsAll(table.nodes())) {
-            // The deployment or the switch that has brought a new peer is waiting to learn whether its path works.
+          if (!peers(before).containsAll(peers(table))
+              || !before.nodes().containsAll(table.nodes())) {
+            // The deployment or the switch that has brought a new peer is waiting to learn whether
+            // its path works.
             startPings();
           }
           var ready = waiting.stream().filter(each -> isKnown(each.task())).toList();

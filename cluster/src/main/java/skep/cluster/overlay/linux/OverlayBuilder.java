@@ -1,6 +1,5 @@
 package skep.cluster.overlay.linux;
 
-import skep.model.NodeDescription.TunnelReport;
 import static skep.cluster.overlay.linux.HostCommands.awaitEngine;
 import static skep.cluster.overlay.linux.HostCommands.isInstalled;
 import static skep.cluster.overlay.linux.HostCommands.isUnderSystemd;
@@ -37,6 +36,7 @@ import skep.core.overlay.table.OverlayTable.OverlayNode;
 import skep.model.HostRouting;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.AttachedContainer;
+import skep.model.NodeDescription.TunnelReport;
 
 /// Makes the host's network devices, tunnels and firewall rules match the node's overlay table.
 ///
@@ -77,13 +77,13 @@ final class OverlayBuilder {
 
   private volatile TunnelReport tunnelReport = TunnelReport.NONE;
 
-// The remaining fields are used only on the loop.
+  // The remaining fields are used only on the loop.
   private SortedMap<String, String> problems = new TreeMap<>();
   private boolean hasScanned;
   private boolean isNamespacePrepared;
 
- /// The VXLAN port that the namespace accepts only from the tunnel; 0: none yet.
- private int guardedPort;
+  /// The VXLAN port that the namespace accepts only from the tunnel; 0: none yet.
+  private int guardedPort;
 
   /// Whether the kernel accepted the standby resolver's firewall rules. Empty until the rules are
   /// first loaded.
@@ -100,12 +100,15 @@ final class OverlayBuilder {
   OverlayBuilder(
       Engine engine,
       String nodeId,
-      EventLoop loop, WireGuard wireGuard, Supplier<OverlayTable> currentTable,
+      EventLoop loop,
+      WireGuard wireGuard,
+      Supplier<OverlayTable> currentTable,
       Runnable whenRebuilding,
       Runnable whenDataPathChanges) {
     this.engine = engine;
     this.nodeId = nodeId;
-    this.loop = loop; this.wireGuard = wireGuard;
+    this.loop = loop;
+    this.wireGuard = wireGuard;
     this.currentTable = currentTable;
     this.whenRebuilding = whenRebuilding;
     this.whenDataPathChanges = whenDataPathChanges;
@@ -151,7 +154,8 @@ final class OverlayBuilder {
                 wireGuard.isInKernel(),
                 portTunnel.isUp(),
                 Optional.of(
-                    new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus, subnets)), Optional.of(tunnelReport).filter(report -> !report.equals(TunnelReport.NONE))))
+                    new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus, subnets)),
+                Optional.of(tunnelReport).filter(report -> !report.equals(TunnelReport.NONE))))
         : Optional.empty();
   }
 
@@ -235,8 +239,8 @@ final class OverlayBuilder {
     long begun = System.nanoTime();
     isRemoving = false;
     try {
- portTunnel.reserveRange(table.node(nodeId).filter(OverlayNode::hasPortTunnel).isPresent());
- var actual = scan();
+      portTunnel.reserveRange(table.node(nodeId).filter(OverlayNode::hasPortTunnel).isPresent());
+      var actual = scan();
       reportBridgeMtus(actual);
       reportSubnets(actual.bridges().values());
       hasScanned = true;
@@ -407,7 +411,8 @@ final class OverlayBuilder {
             // Track a half-closed connection as long as an open one, not for one or two minutes.
             "net.netfilter.nf_conntrack_tcp_timeout_fin_wait=432000",
             "net.netfilter.nf_conntrack_tcp_timeout_close_wait=432000"));
-    isNamespacePrepared = true; guardedPort = 0;
+    isNamespacePrepared = true;
+    guardedPort = 0;
     hasStandbyRules = Optional.empty();
   }
 

@@ -1,10 +1,5 @@
 package skep.cluster.overlay.linux;
 
-import skep.model.NodeDescription.TunnelReport;
-import skep.core.overlay.table.OverlayTable.OverlayNode;
-import skep.core.overlay.plan.Tunnel;
-import skep.base.DepartedTasks;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
@@ -19,8 +14,13 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import skep.base.DepartedTasks;
+import skep.core.overlay.plan.Tunnel;
+import skep.core.overlay.table.OverlayTable.OverlayNode;
+import skep.model.NodeDescription.TunnelReport;
 import skep.protocol.Probe;
 import skep.protocol.Probe.Result;
 import skep.text.Failures;
@@ -58,27 +58,32 @@ public final class OverlayProbes {
     var notFull = silent(namespace, tunnel.peers(), tunnel.mtu());
     var silent = silent(namespace, notFull, SMALL_PACKET);
     // A path may have begun to work between the two pings.
-    var smallOnly = silent(namespace, notFull.stream().filter(it -> !silent.contains(it)).toList(), tunnel.mtu());
-    var fullSize = tunnel.peers().stream().filter(it -> !silent.contains(it) && !smallOnly.contains(it)).toList();
+    var smallOnly =
+        silent(
+            namespace, notFull.stream().filter(it -> !silent.contains(it)).toList(), tunnel.mtu());
+    var fullSize =
+        tunnel.peers().stream()
+            .filter(it -> !silent.contains(it) && !smallOnly.contains(it))
+            .toList();
     return new TunnelReport("", numbers(fullSize), numbers(smallOnly), numbers(silent));
   }
 
   private static List<OverlayNode> silent(Path namespace, List<OverlayNode> peers, int size) {
-    return DepartedTasks.silent(peers, peer -> answers(namespace, Tunnel.ip(peer), size, TIMEOUT).orElse(false));
+    return DepartedTasks.silent(
+        peers, peer -> answers(namespace, Tunnel.ip(peer), size, TIMEOUT).orElse(false));
   }
 
   private static List<Integer> numbers(List<OverlayNode> nodes) {
     return nodes.stream().map(OverlayNode::number).toList();
   }
 
-  /// Sends a ping of `size` bytes from `namespace`, and returns whether `ip` answers in time. Returns empty
-  /// if the ping could not be sent.
+  /// Sends a ping of `size` bytes from `namespace`, and returns whether `ip` answers in time.
+  /// Returns empty if the ping could not be sent.
   static Optional<Boolean> answers(Path namespace, String ip, int size, Duration timeout) {
     var address = Inet4Address.ofLiteral(ip);
     try {
       return Optional.of(
-          new NetworkNamespace(namespace)
-              .call(() -> IcmpEcho.isAnswered(address, size, timeout)));
+          new NetworkNamespace(namespace).call(() -> IcmpEcho.isAnswered(address, size, timeout)));
     } catch (IOException _) {
       return Optional.empty();
     }

@@ -1,6 +1,5 @@
 package skep.cluster.overlay.linux;
 
-import skep.core.overlay.plan.Tunnel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,12 +9,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.base.DepartedTasks;
+import skep.core.overlay.plan.Tunnel;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
 
-/// Pings a few of the nodes that this node reaches either in unencrypted networks or
-/// through the tunnel. The peers take turns, and a silent peer is pinged again in the next round. A
-/// peer's kernel answers the ping, so a busy or restarting daemon does not affect the result.
+/// Pings a few of the nodes that this node reaches either in unencrypted networks or through the
+/// tunnel. The peers take turns, and a silent peer is pinged again in the next round. A peer's
+/// kernel answers the ping, so a busy or restarting daemon does not affect the result.
 final class PeerPings {
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 

@@ -31,7 +31,9 @@ final class PortTunnel {
   void reserveRange(boolean isWanted) {
     if (isWanted || isRangeReserved) {
       isRangeReserved = isWanted;
-      onHost("route %s unreachable %s metric 4096\n".formatted(isWanted ? "replace" : "del", Tunnel.RANGE));
+      onHost(
+          "route %s unreachable %s metric 4096\n"
+              .formatted(isWanted ? "replace" : "del", Tunnel.RANGE));
     }
   }
 
@@ -54,12 +56,13 @@ final class PortTunnel {
       Subprocess.system("ip", "link", "set", ON_HOST, "addrgenmode", "none").run();
     }
     if (isNew || !served.equals(Optional.of(tunnel))) {
- served = Optional.empty();
- HostCommands.requireSuccess(HostCommands.runInNamespace(rules(tunnel.port()), "nft", "-f", "-"));
-    inNamespace(
-        "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\n"
-            .formatted(TO_HOST, tunnel.portsMtu(), NAMESPACE_IP));
-}
+      served = Optional.empty();
+      HostCommands.requireSuccess(
+          HostCommands.runInNamespace(rules(tunnel.port()), "nft", "-f", "-"));
+      inNamespace(
+          "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\n"
+              .formatted(TO_HOST, tunnel.portsMtu(), NAMESPACE_IP));
+    }
     onHost(
         "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\nroute replace %4$s via %5$s\n"
             .formatted(ON_HOST, tunnel.portsMtu(), HOST_IP, Tunnel.RANGE, NAMESPACE_IP));

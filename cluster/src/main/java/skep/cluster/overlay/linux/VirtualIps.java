@@ -152,7 +152,9 @@ final class VirtualIps {
 
   /// A task's ports are unknown, so it is pinged. If that is impossible, the table alone decides.
   private boolean answers(String ip) {
-    return OverlayProbes.answers(namespace, ip, OverlayProbes.SMALL_PACKET, DepartedTasks.PROBE_TIMEOUT).orElse(false);
+    return OverlayProbes.answers(
+            namespace, ip, OverlayProbes.SMALL_PACKET, DepartedTasks.PROBE_TIMEOUT)
+        .orElse(false);
   }
 
   private void forget(SortedSet<Integer> marks) {

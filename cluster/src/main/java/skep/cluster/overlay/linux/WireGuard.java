@@ -1,15 +1,16 @@
 package skep.cluster.overlay.linux;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import skep.text.Failures;
-import skep.cluster.seal.SealedFile;
-import java.lang.System.Logger.Level;
+
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.UUID;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
+import skep.cluster.seal.SealedFile;
 import skep.core.overlay.plan.Tunnel;
+import skep.text.Failures;
 
 /// The WireGuard device of this node, which carries its encrypted networks and leads to published
 /// ports. It is in the network namespace of the overlay networks, and its packets leave through the
@@ -21,7 +22,7 @@ final class WireGuard {
 
   private static final System.Logger LOG = System.getLogger(WireGuard.class.getName());
 
- private static final String PROBE = "skepwg0";
+  private static final String PROBE = "skepwg0";
 
   private static final String DESCRIPTION = "tunnel of skep's encrypted networks";
 
@@ -94,7 +95,8 @@ final class WireGuard {
         keyFile.get().write(key.get().getBytes(US_ASCII));
       }
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "the tunnel will need a leader after a reboot: " + Failures.message(e));
+      LOG.log(
+          Level.WARNING, "the tunnel will need a leader after a reboot: " + Failures.message(e));
     }
     return key;
   }
@@ -140,24 +142,26 @@ final class WireGuard {
             "addr replace %s dev %s\nlink set %s mtu %d up\n"
                 .formatted(tunnel.address(), DEVICE, DEVICE, tunnel.mtu()),
             "ip",
-            "-batch", "-"));
+            "-batch",
+            "-"));
     served = wanted;
   }
 
   /// Nothing else may put frames into encrypted networks: containers reach the namespace too.
   static void guard(int vxlanPort) {
-    var rules = """
-    add table inet skep_tunnel
-    delete table inet skep_tunnel
-    table inet skep_tunnel {
-      chain guard {
-        type filter hook input priority filter; policy accept;
-        iifname != "skepwg" udp dport %d drop
-      }
-    }
-    """
-        .formatted(vxlanPort);
- HostCommands.requireSuccess(HostCommands.runInNamespace(rules, "nft", "-f", "-"));
+    var rules =
+        """
+        add table inet skep_tunnel
+        delete table inet skep_tunnel
+        table inet skep_tunnel {
+          chain guard {
+            type filter hook input priority filter; policy accept;
+            iifname != "skepwg" udp dport %d drop
+          }
+        }
+        """
+            .formatted(vxlanPort);
+    HostCommands.requireSuccess(HostCommands.runInNamespace(rules, "nft", "-f", "-"));
   }
 
   private void create() {

@@ -1,6 +1,5 @@
 package skep.core.allocator;
 
-import skep.model.TunnelUse;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -10,11 +9,12 @@ import skep.core.orchestrator.Reconciler;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.TunnelUse;
 
 /// Decides which nodes are members of which networks: those with a task in the network that has not
 /// ended, or a plain container; for a network that the user made attachable, all. Each member gets
-/// an address in the network, and a number for its address in the tunnel; all nodes get one when the
-/// tunnel connects them all. Deletes networks that are leaving after their last task.
+/// an address in the network, and a number for its address in the tunnel; all nodes get one when
+/// the tunnel connects them all. Deletes networks that are leaving after their last task.
 public final class NetworkMembers implements Reconciler {
 
   @Override

@@ -1,6 +1,5 @@
 package skep.core.reconcile;
 
-import skep.core.overlay.table.TunnelSwitch;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +37,7 @@ import skep.core.orchestrator.StopTimeouts;
 import skep.core.orchestrator.TaskReaper;
 import skep.core.orchestrator.TrialReconciler;
 import skep.core.orchestrator.VolumeReconciler;
+import skep.core.overlay.table.TunnelSwitch;
 import skep.core.scheduler.Scheduler;
 import skep.core.scheduler.SuccessorPlacement;
 import skep.core.store.ClusterState;
@@ -99,7 +99,8 @@ public final class Pass {
           // placed before the node's reboot is marked as finished.
           new RebootEnds(),
           new NetworkUpgrade(),
-          new TunnelSwitch(), new NetworkMembers(),
+          new TunnelSwitch(),
+          new NetworkMembers(),
           new StopTimeouts(),
           new TaskReaper(),
           new FileVersionReaper());

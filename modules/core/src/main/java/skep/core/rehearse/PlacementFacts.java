@@ -84,7 +84,10 @@ final class PlacementFacts {
   }
 
   private static Cluster cluster(Cluster cluster) {
-    return cluster.redacted().withSpec(ClusterSpec.defaults().withOrchestration(cluster.spec().orchestration())).withTunnelUse(cluster.tunnelUse());
+    return cluster
+        .redacted()
+        .withSpec(ClusterSpec.defaults().withOrchestration(cluster.spec().orchestration()))
+        .withTunnelUse(cluster.tunnelUse());
   }
 
   private static Volume volume(Volume volume) {

@@ -1,7 +1,5 @@
 package skep.core.requests;
 
-import skep.model.ClusterSpec;
-import skep.model.TunnelUse;
 import static skep.core.requests.ControlHandler.inSequence;
 
 import java.net.InetAddress;
@@ -15,6 +13,7 @@ import skep.core.history.OldSideWrites;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.Draft;
 import skep.model.Cluster;
+import skep.model.ClusterSpec;
 import skep.model.KeptWrites;
 import skep.model.Limits;
 import skep.model.Node;
@@ -23,6 +22,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.TunnelUse;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.spec.MetricsAddress;

@@ -77,7 +77,7 @@ record ClusterTrust(Draft draft, Instant now) {
       given.raft().problem().ifPresent(ClusterTrust::refuse);
     }
     given.labelProblem().ifPresent(ClusterTrust::refuse);
- var acme = given.acme().map(AcmeConfig::directory).orElse(AcmeConfig.LETS_ENCRYPT);
+    var acme = given.acme().map(AcmeConfig::directory).orElse(AcmeConfig.LETS_ENCRYPT);
     if (!acme.matches("https://[^\\s/]+\\S*")) {
       throw ControlException.invalid(
           "the URL of an ACME server begins with https://, not '%s'".formatted(acme));

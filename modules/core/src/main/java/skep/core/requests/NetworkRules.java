@@ -1,6 +1,5 @@
 package skep.core.requests;
 
-import skep.model.TunnelUse;
 import static skep.core.requests.ControlException.invalid;
 
 import java.time.Instant;
@@ -19,6 +18,7 @@ import skep.model.Network.IpamConfig;
 import skep.model.Network.NetworkSpec;
 import skep.model.ServiceSpec;
 import skep.model.TaskSpec.NetworkTarget;
+import skep.model.TunnelUse;
 import skep.spec.NetworkMtu;
 
 /// Validates networks and the networks of a service, with Docker's texts where it has one, and
@@ -82,7 +82,12 @@ record NetworkRules(ClusterState state) {
     }
     checkOptions(spec);
     var network = Network.created(id, now, spec, vxlanId(), subnets(spec, services));
-    boolean isEncrypted = network.isEncrypted() || state.cluster().filter(it -> it.spec().wantedTunnelUse() == TunnelUse.ALL).isPresent();
+    boolean isEncrypted =
+        network.isEncrypted()
+            || state
+                .cluster()
+                .filter(it -> it.spec().wantedTunnelUse() == TunnelUse.ALL)
+                .isPresent();
     int mtu = NetworkMtu.of(network, isEncrypted, state.nodes().values());
     if (network.hasIpv6() && mtu < NetworkMtu.IPV6_MIN) {
       throw invalid("invalid MTU '%d': IPv6 needs at least %d".formatted(mtu, NetworkMtu.IPV6_MIN));

@@ -270,19 +270,26 @@ final class StackDeployment {
     }
   }
 
-  /// Records that a network which the swarm's setting encrypts stays encrypted without that setting.
+  /// Records that a network which the swarm's setting encrypts stays encrypted without that
+  /// setting.
   private Network keepEncrypted(Network network, NetworkSpec wanted) {
     if (!draft.state().encrypts(network)) {
       throw new ControlException(
           ControlException.Kind.PRECONDITION,
-          "the file makes network %s encrypted, but the swarm's tunnel does not carry it yet".formatted(network.name()),
+          "the file makes network %s encrypted, but the swarm's tunnel does not carry it yet"
+              .formatted(network.name()),
           "run `skep swarm update --encrypt`, and deploy again; nothing was changed");
     }
     var kept = network.encrypted(wanted.driver().options().getOrDefault(Network.ENCRYPTED, ""));
-    change(StackChange.UPDATE, Network.KIND, network.name(), List.of("encrypted"), () -> {
-      draft.put(kept);
-      return kept.id();
-    });
+    change(
+        StackChange.UPDATE,
+        Network.KIND,
+        network.name(),
+        List.of("encrypted"),
+        () -> {
+          draft.put(kept);
+          return kept.id();
+        });
     return kept;
   }
 

@@ -1,6 +1,5 @@
 package skep.core.routing;
 
-import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,6 +42,7 @@ import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.model.Trial;
+import skep.model.TunnelUse;
 import skep.spec.ClientAddress;
 
 /// Computes where the nodes' proxies send traffic: the *backends* (tasks) of each published port
@@ -483,7 +483,10 @@ public final class IngressRouter {
     var address = node.map(Node::address).orElse("");
     var tunnelAddress = node.flatMap(Node::tunnelAddress).orElse("");
     boolean isEncrypted = state.usesTunnel(TunnelUse.PORTS);
-    if (reported.isEmpty() || node.isEmpty() || address.isEmpty() || (isEncrypted && tunnelAddress.isEmpty())) {
+    if (reported.isEmpty()
+        || node.isEmpty()
+        || address.isEmpty()
+        || (isEncrypted && tunnelAddress.isEmpty())) {
       return Optional.empty();
     }
     IngressAddress ingress = reported.get();
@@ -494,8 +497,11 @@ public final class IngressRouter {
             new Backend(
                 task.id(),
                 node.get().id(),
-                address, mapping.publishedPort(),
+                address,
+                mapping.publishedPort(),
                 ingress.address(),
-                port.targetPort(), source)).map(backend -> isEncrypted ? backend.throughTunnel(tunnelAddress) : backend);
+                port.targetPort(),
+                source))
+        .map(backend -> isEncrypted ? backend.throughTunnel(tunnelAddress) : backend);
   }
 }

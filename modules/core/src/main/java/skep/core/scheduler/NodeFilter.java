@@ -1,8 +1,5 @@
 package skep.core.scheduler;
 
-import skep.core.overlay.table.TunnelSwitch;
-import skep.model.Node.NodeState;
-import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +7,7 @@ import skep.core.devices.DeviceNeeds;
 import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.NodePlatforms;
 import skep.core.orchestrator.NodeReboots;
+import skep.core.overlay.table.TunnelSwitch;
 import skep.core.store.ClusterState;
 import skep.core.store.NodeReservations;
 import skep.core.store.TaskSize;
@@ -18,10 +16,12 @@ import skep.core.volumes.VolumeFacts;
 import skep.model.Constraint;
 import skep.model.GenericResource;
 import skep.model.Network;
+import skep.model.Node.NodeState;
 import skep.model.NodeDescription.Platform;
 import skep.model.PortConfig;
 import skep.model.Task;
 import skep.model.TaskSpec.ResourceLimits;
+import skep.model.TunnelUse;
 import skep.model.Volume.Storage;
 import skep.spec.DataMounts;
 

@@ -1,7 +1,5 @@
 package skep.core.store;
 
-import skep.model.Network;
-import skep.model.TunnelUse;
 import static java.util.Objects.requireNonNull;
 
 import io.avaje.jsonb.Json;
@@ -19,6 +17,7 @@ import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 import skep.model.Feature;
+import skep.model.Network;
 import skep.model.Node;
 import skep.model.RootKey;
 import skep.model.RouteLabels;
@@ -32,6 +31,7 @@ import skep.model.StoredFile.FileVersion;
 import skep.model.StoredFile.Secret;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TunnelUse;
 import skep.spec.SharedNetwork;
 
 /// The swarm's replicated state at one revision. Immutable and persistent: a changed state shares
@@ -142,7 +142,8 @@ public record ClusterState(
             .anyMatch(address -> !address.isEmpty() && !address.startsWith("127."));
   }
 
-  /// Whether the swarm has a tunnel between all its hosts, and that tunnel is used at least for `use`.
+  /// Whether the swarm has a tunnel between all its hosts, and that tunnel is used at least for
+  /// `use`.
   public boolean usesTunnel(TunnelUse use) {
     return tunnelUse().includes(use) && hasSeveralHosts();
   }

@@ -245,7 +245,14 @@ public final class World {
                 .withDataPath(
                     Optional.of(
                         new NodeDescription.DataPath(
-                            "", 1500, "", List.of(), false, false, Optional.empty(), Optional.empty()))))
+                            "",
+                            1500,
+                            "",
+                            List.of(),
+                            false,
+                            false,
+                            Optional.empty(),
+                            Optional.empty()))))
         .status(new NodeStatus(NodeState.READY, "", "10.0.0.1"))
         .build();
   }

@@ -41,7 +41,6 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
 import skep.model.NodeDescription;
-import skep.model.NodeDescription.DataPath;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceMode;
@@ -709,10 +708,14 @@ class ControlHandlerTest {
   @Test
   void the_label_for_encryption_is_true_or_false() {
     swarm();
-    var spec = ClusterSpec.defaults().withLabels(new TreeMap<>(Map.of(ClusterSpec.ENCRYPT_LABEL, "no")));
+    var spec =
+        ClusterSpec.defaults().withLabels(new TreeMap<>(Map.of(ClusterSpec.ENCRYPT_LABEL, "no")));
     long version = draft.state().cluster().orElseThrow().version().index();
 
-    assertThatThrownBy(() -> handler.handle(new ControlRequest.UpdateCluster(version, spec, ClusterSecrets.NONE, Optional.empty())))
+    assertThatThrownBy(() ->
+            handler.handle(
+                new ControlRequest.UpdateCluster(
+                    version, spec, ClusterSecrets.NONE, Optional.empty())))
         .hasMessageContaining("the label skep.encrypt must be true or false");
   }
 

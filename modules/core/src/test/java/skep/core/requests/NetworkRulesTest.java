@@ -181,7 +181,14 @@ class NetworkRulesTest {
     var node = draft.state().node("n1").orElseThrow();
     var path =
         new NodeDescription.DataPath(
-            "192.0.2.1", 1500, "", List.of(container), false, false, Optional.empty(), Optional.empty());
+            "192.0.2.1",
+            1500,
+            "",
+            List.of(container),
+            false,
+            false,
+            Optional.empty(),
+            Optional.empty());
     draft.put(node.withDescription(node.description().withDataPath(Optional.of(path))));
 
     assertThat(OverlayRouter.table(draft.state()).networks().getFirst().containers())

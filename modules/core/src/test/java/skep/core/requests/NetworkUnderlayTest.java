@@ -1,6 +1,5 @@
 package skep.core.requests;
 
-import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +28,7 @@ import skep.model.Network.NetworkSpec;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.NodeDescription.DataPath;
+import skep.model.TunnelUse;
 
 /// What the leader makes of the MTUs, routes and addresses that nodes report.
 class NetworkUnderlayTest {
@@ -44,7 +44,8 @@ class NetworkUnderlayTest {
 
   private static Node node(int mtu, HostRouting routing) {
     var node = World.node("n2");
-    var path = new DataPath("", mtu, "", List.of(), false, false, Optional.of(routing), Optional.empty());
+    var path =
+        new DataPath("", mtu, "", List.of(), false, false, Optional.of(routing), Optional.empty());
     return node.withDescription(node.description().withDataPath(Optional.of(path)));
   }
 
@@ -74,7 +75,9 @@ class NetworkUnderlayTest {
   private List<String> warnings() {
     world.settle();
     return NetworkWarnings.of(
-            world.state().nodes().values(), world.state().all(Network.KIND).values(), TunnelUse.NONE)
+            world.state().nodes().values(),
+            world.state().all(Network.KIND).values(),
+            TunnelUse.NONE)
         .stream()
         .map(NetworkWarning::text)
         .toList();
@@ -169,7 +172,8 @@ class NetworkUnderlayTest {
     world.put(node, joined);
 
     var warnings =
-        NetworkWarnings.of(List.of(World.node("n3"), node), List.of(isMember ? joined : network), TunnelUse.NONE);
+        NetworkWarnings.of(
+            List.of(World.node("n3"), node), List.of(isMember ? joined : network), TunnelUse.NONE);
     var plan =
         OverlayPlan.of(
             OverlayRouter.table(world.state()),

@@ -237,7 +237,8 @@ class IngressRouterTest {
   @Test
   void an_encrypted_port_leads_through_the_tunnel_or_nowhere() {
     var n1 = world.state().node("n1").orElseThrow();
-    var path = new DataPath("", 1500, "key=", List.of(), true, true, Optional.empty(), Optional.empty());
+    var path =
+        new DataPath("", 1500, "key=", List.of(), true, true, Optional.empty(), Optional.empty());
     world.put(n1.withNumber(3).withDescription(n1.description().withDataPath(Optional.of(path))));
     var cluster = StoredObjects.cluster();
     world.put(cluster.withSpec(cluster.spec().withEncryptPorts(Optional.of(false))));

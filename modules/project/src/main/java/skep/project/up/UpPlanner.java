@@ -191,7 +191,7 @@ final class UpPlanner {
       return;
     }
     if (wanted.get("Internal").isTrue() && !network.spec().isInternal()) {
-// `skep down` keeps a network that services of other stacks use, so the hint has to name
+      // `skep down` keeps a network that services of other stacks use, so the hint has to name
       // those services.
       var others =
           context.get(ServicesApi.list()).stream()
@@ -201,7 +201,8 @@ final class UpPlanner {
       var firstStep = others.isEmpty() ? "" : "take %s out of the network, ".formatted(others);
       throw new UserError(
           Exit.CONFLICT,
-          "the files make network %s internal, but a deployed network cannot change".formatted(network.name()),
+          "the files make network %s internal, but a deployed network cannot change"
+              .formatted(network.name()),
           "%srun `skep down -p %s`, which keeps the data, and then `up` again; nothing was changed"
               .formatted(firstStep, app.name()));
     }

@@ -124,10 +124,14 @@ public record OverlayPlan(List<NetworkSteps> networks, Optional<Rules> rules) {
     if (underlay.isEmpty()) {
       problem = "the address at which other nodes reach this one is not known";
     }
-    // Alone in a network, a node needs no tunnel. Where all nodes need one, the leader reports the lack.
+    // Alone in a network, a node needs no tunnel. Where all nodes need one, the leader reports the
+    // lack.
     if (isEncrypted
         && network.members().size() > 1
-        && table.node(self.nodeId()).filter(it -> Tunnel.canEncrypt(it) || it.hasPortTunnel()).isEmpty()) {
+        && table
+            .node(self.nodeId())
+            .filter(it -> Tunnel.canEncrypt(it) || it.hasPortTunnel())
+            .isEmpty()) {
       problem = "this node cannot encrypt: it needs WireGuard and the package wireguard-tools";
     }
     if (!problem.isEmpty()) {

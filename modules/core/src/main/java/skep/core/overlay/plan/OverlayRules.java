@@ -1,6 +1,5 @@
 package skep.core.overlay.plan;
 
-import skep.model.IpRange;
 import static java.util.stream.Collectors.joining;
 
 import java.util.Collection;
@@ -10,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.OverlayTable.OverlayNode;
+import skep.model.IpRange;
 import skep.spec.NetworkMtu;
 
 /// The nftables rules of overlay networks in the host's namespace.
@@ -123,11 +123,11 @@ final class OverlayRules {
   /// over that node's traffic.
   private static String tunnelGuard(Tunnel tunnel) {
     return """
-          chain tunnel {
-            type filter hook input priority filter - 10; policy accept;
-            meta l4proto != udp accept
-            udp dport != %d accept
-        """
+      chain tunnel {
+        type filter hook input priority filter - 10; policy accept;
+        meta l4proto != udp accept
+        udp dport != %d accept
+    """
             .formatted(Tunnel.PORT)
         + onlyFrom(tunnel.peers());
   }
@@ -144,8 +144,8 @@ final class OverlayRules {
     return text + "    drop\n  }\n";
   }
 
-  /// A task sees the connections of another node's proxy come from that node's address in the swarm,
-  /// as it does without the tunnel. Applications trust these addresses as their proxies.
+  /// A task sees the connections of another node's proxy come from that node's address in the
+  /// swarm, as it does without the tunnel. Applications trust these addresses as their proxies.
   private static String proxySources(Tunnel tunnel) {
     var pairs =
         tunnel.peers().stream()

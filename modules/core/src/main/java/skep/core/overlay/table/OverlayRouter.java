@@ -1,6 +1,5 @@
 package skep.core.overlay.table;
 
-import skep.model.TunnelUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,6 +36,7 @@ import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
+import skep.model.TunnelUse;
 import skep.spec.NetworkMtu;
 import skep.spec.template.TaskTemplate;
 import skep.spec.template.Template.TemplateException;
@@ -86,7 +86,9 @@ public final class OverlayRouter {
                 node.number(),
                 node.description().dataPath().map(NodeDescription.DataPath::tunnelKey).orElse(""),
                 mtu,
-                sources(node), node.address(), mtu > 0 && state.cluster().filter(TunnelSwitch::isPending).isPresent()))
+                sources(node),
+                node.address(),
+                mtu > 0 && state.cluster().filter(TunnelSwitch::isPending).isPresent()))
         .filter(node -> !node.address().isEmpty())
         .toList();
   }

@@ -48,7 +48,9 @@ public record OverlayTable(
 
   /// The UDP port of VXLAN, which all networks share.
   public int vxlanPort() {
-    return networks.isEmpty() ? OverlaySettings.DEFAULT_PORT : networks.getFirst().settings().port();
+    return networks.isEmpty()
+        ? OverlaySettings.DEFAULT_PORT
+        : networks.getFirst().settings().port();
   }
 
   public Optional<OverlayNode> node(String id) {
@@ -88,14 +90,14 @@ public record OverlayTable(
       @Json.Property("TunnelKey") String tunnelKey,
       @Json.Property("PortTunnelMTU") int portTunnelMtu,
       @Json.Property("Sources") List<String> sources,
- @Json.Property("SwarmAddress") String swarmAddress,
- @Json.Property("TestsTunnel") boolean testsTunnel) {
+      @Json.Property("SwarmAddress") String swarmAddress,
+      @Json.Property("TestsTunnel") boolean testsTunnel) {
 
     public OverlayNode {
       id = Fields.need(id, "ID");
       address = IpRange.canonical(Fields.text(address));
       sources = Fields.list(sources);
- swarmAddress = Fields.text(swarmAddress).isEmpty() ? address : swarmAddress;
+      swarmAddress = Fields.text(swarmAddress).isEmpty() ? address : swarmAddress;
       tunnelKey = Fields.text(tunnelKey);
     }
 

@@ -12,14 +12,14 @@ import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.Feature;
 import skep.model.Node;
+import skep.model.Node.NodeState;
 import skep.model.NodeDescription.DataPath;
 import skep.model.NodeDescription.TunnelReport;
-import skep.model.Node.NodeState;
 import skep.model.TunnelUse;
 
-/// Moves the traffic of a running swarm into the tunnel, in one write, when the swarm's settings ask
-/// for more than is encrypted. First all nodes need this release and WireGuard. They then build the
-/// tunnel, and each node reports the peers that answer a ping of full size through it.
+/// Moves the traffic of a running swarm into the tunnel, in one write, when the swarm's settings
+/// ask for more than is encrypted. First all nodes need this release and WireGuard. They then build
+/// the tunnel, and each node reports the peers that answer a ping of full size through it.
 ///
 /// This reconciler never lowers the [TunnelUse]. Only a user's request does that.
 public final class TunnelSwitch implements Reconciler {
@@ -86,7 +86,8 @@ public final class TunnelSwitch implements Reconciler {
   private static Optional<Obstacle> unpreparedNodes(ClusterState state) {
     var old = names(state, node -> node.description().level() < Feature.TUNNEL.level());
     if (!old.isEmpty()) {
-      return Optional.of(new Obstacle("the upgrade of " + old + " is missing", "skep bootstrap apply"));
+      return Optional.of(
+          new Obstacle("the upgrade of " + old + " is missing", "skep bootstrap apply"));
     }
     return state.nodes().values().stream()
         .filter(_ -> state.hasSeveralHosts())
@@ -137,7 +138,8 @@ public final class TunnelSwitch implements Reconciler {
   }
 
   private static String names(ClusterState state, Predicate<Node> filter) {
-    List<String> names = state.nodes().values().stream().filter(filter).map(Node::name).sorted().toList();
+    List<String> names =
+        state.nodes().values().stream().filter(filter).map(Node::name).sorted().toList();
     return names.stream().limit(NODES_NAMED).collect(Collectors.joining(", "))
         + (names.size() > NODES_NAMED ? " and others" : "");
   }

@@ -34,7 +34,14 @@ class OverlayPlanTest {
     for (int i = 1; i <= members; i++) {
       nodes.add(
           new OverlayNode(
-              "n" + i, "192.0.2." + i, i, isEncrypted ? "key" + i + "=" : "", 0, List.of(), "", false));
+              "n" + i,
+              "192.0.2." + i,
+              i,
+              isEncrypted ? "key" + i + "=" : "",
+              0,
+              List.of(),
+              "",
+              false));
       in.add(new OverlayMember("n" + i, List.of("10.0.1.25" + (5 - i)), List.of()));
     }
     var settings =
@@ -185,7 +192,8 @@ class OverlayPlanTest {
     var nodes =
         List.of(
             new OverlayNode("n1", "192.0.2.1", 1, "key1=", 1420, List.of(), "", false),
-            new OverlayNode("n2", "192.0.2.2", 2, "key2=", 1420, List.of("203.0.113.2"), "10.0.0.2", false));
+            new OverlayNode(
+                "n2", "192.0.2.2", 2, "key2=", 1420, List.of("203.0.113.2"), "10.0.0.2", false));
 
     var plan = OverlayPlan.of(new OverlayTable(1, nodes, List.of()), "n1", nothing(HOST), ETHERNET);
 

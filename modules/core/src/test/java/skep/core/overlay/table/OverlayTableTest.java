@@ -150,6 +150,8 @@ class OverlayTableTest {
                       "ba9876543210", "n1", List.of("shell"), List.of(subnet + "129")))));
     }
     return new OverlayTable(
-        version, List.of(new OverlayNode("n1", "192.0.2.11", 0, "", 0, List.of(), "", false)), made);
+        version,
+        List.of(new OverlayNode("n1", "192.0.2.11", 0, "", 0, List.of(), "", false)),
+        made);
   }
 }

@@ -1,9 +1,5 @@
 package skep.core.overlay.table;
 
-import skep.model.Node;
-import skep.core.requests.ClusterSecrets;
-import skep.core.store.StoredObjects;
-import skep.model.Node.NodeState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -17,14 +13,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.overlay.table.OverlayTable.OverlayNode;
 import skep.core.reconcile.World;
+import skep.core.requests.ClusterSecrets;
 import skep.core.requests.ControlRequest;
+import skep.core.store.StoredObjects;
 import skep.model.ClusterSpec;
 import skep.model.Feature;
+import skep.model.Node;
+import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.DataPath;
 import skep.model.NodeDescription.TunnelReport;
 import skep.model.TunnelUse;
-
 
 /// A swarm of the previous release moves its traffic into the tunnel once that is known to work.
 final class TunnelSwitchTest {
@@ -154,7 +153,8 @@ final class TunnelSwitchTest {
 
   private void report(String id, TunnelReport report) {
     var path =
-        new DataPath("", 1500, id + "=", List.of(), true, true, Optional.empty(), Optional.of(report));
+        new DataPath(
+            "", 1500, id + "=", List.of(), true, true, Optional.empty(), Optional.of(report));
     describe(id, it -> it.withDataPath(Optional.of(path)));
   }
 
