@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A provider's firewall blocks the overlay's port before the first project is deployed.
 @Tag("slow")
 final class BlockedFromTheStartTest {
-  private static final String RULE = "INPUT -p udp --dport 4789 -j DROP";
+  private static final String RULE = "INPUT -p udp --dport 51871 -j DROP";
   private static final String UP = "cd /srv/shop; skep up 2>&1 || echo exit $?";
 
   @AutoClose private final BareHosts hosts = BareHosts.many(2);
@@ -37,7 +37,7 @@ final class BlockedFromTheStartTest {
             .formatted(hosts.host(1).address().replaceFirst("\\d+$", "1:5000/test/nginx")));
 
     assertThat(hosts.sh(1, UP))
-        .contains("no packet passes", "4789/udp", "exit 8")
+        .contains("no packet passes", "51871/udp", "exit 8")
         .doesNotContain("is up");
 
     hosts.sh(2, "iptables -D " + RULE);

@@ -346,12 +346,12 @@ final class ClientAddressTest {
           .ok();
     }
     for (int host : List.of(1, 2)) {
-      skep.shell(host, EncryptedPortsTest.WITH_WIREGUARD).ok();
+      
       skep.shell(
               host,
               """
               sysctl -qw net.ipv4.conf.all.src_valid_mark=1 net.ipv4.conf.all.rp_filter=1
-              ufw allow from %s; ufw allow from 198.18.0.0/16; ufw allow 80,2525,2526,2527,3525,4525,4526,6525:6528/tcp
+              ufw allow from %s;  ufw allow 80,2525,2526,2527,3525,4525,4526,6525:6528/tcp
               ufw allow 3353,4353,4354,5353,6353,6354/udp; ufw logging off; ufw --force enable
               """
                   .formatted(address(3 - host)))

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 /// The examples under docs/, typed as they stand there on a real host.
 @Tag("lab")
 final class DocsTest {
-  /// Commands that need other hosts. `BootstrapTest`, `TutorialTest` and `EncryptedPortsTest` run
+  /// Commands that need other hosts. `BootstrapTest`, `TutorialTest` and `EncryptionTest` run
   /// them with the lab's addresses.
   private static final Pattern FOR_OTHER_HOSTS =
-      Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt-ports)).*");
+      Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt)).*");
 
   /// Pages that need a deployed project. `GuideTest`, `TeamTest`, `NightTest`, `MaintenanceTest`,
   /// `WebApplicationPageTest` and `RepositoryRecipesTest` cover their commands.

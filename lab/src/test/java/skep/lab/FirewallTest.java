@@ -150,18 +150,18 @@ class FirewallTest {
         ufw,
         """
         nft 'add table ip fault; add chain ip fault in { type filter hook input priority -5; }'
-        nft 'add rule ip fault in udp dport 4789 meta length > 1400 drop'
+        nft 'add rule ip fault in udp dport 51871 meta length > 1400 drop'
         nft 'add rule ip fault in tcp dport 8082 drop'
         iptables -t nat -F POSTROUTING
         """);
     assertThat(skep("doctor").stdout())
         .contains(
-            "packets of 1450 bytes are lost",
+            "packets of 1370 bytes are lost",
             "8082/tcp of docker-node01 cannot be reached",
             "this machine cannot reach 8082/tcp",
             "masquerading rules are missing on docker-node01");
-    sh(ufw, "nft 'add rule ip fault in udp dport 4789 drop'");
-    assertThat(skep("doctor").stdout()).contains("no packet passes", "4789/udp");
+    sh(ufw, "nft 'add rule ip fault in udp dport 51871 drop'");
+    assertThat(skep("doctor").stdout()).contains("no packet passes", "51871/udp");
     sh(ufw, "nft delete table ip fault");
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Overlay networks on two real hosts keep out other networks and forged frames, can be encrypted
+/// Overlay networks on two real hosts without the swarm's encryption keep out other networks and forged frames, can be encrypted
 /// or internal, and leave nothing behind. The network `app` has web on host 1 and api on host 2,
 /// and the network `other` has spy on host 1.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -41,7 +41,8 @@ final class OverlayTest {
   static void deploy(Skep shared) {
     skep = shared;
     tasks = new ServiceContainers(skep);
-    docker("network create -d overlay app");
+    skep.typed(1, "swarm update --encrypt=false").ok();
+ docker("network create -d overlay app");
     docker("network create -d overlay other");
     create("web", 1, "app --publish 8080:80");
     create("api", 2, "app");
@@ -171,8 +172,8 @@ final class OverlayTest {
           CONVERGED,
           "h%d has no bridge and no rules".formatted(host),
           () -> {
-            var state = skep.shell(host, "ip -br link; nft list tables").ok();
-            return Stream.of("sk-", "bridge skep", "skep_vxlan").noneMatch(state::contains);
+            var state = skep.shell(host, "ip -br link; nft list table inet skep_vxlan || :").ok();
+            return Stream.of("sk-", "skx-", "chain guard").noneMatch(state::contains);
           });
     }
     docker("network rm app other");

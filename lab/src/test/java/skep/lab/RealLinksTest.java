@@ -32,7 +32,6 @@ final class RealLinksTest {
   private static final String WITHOUT_IPV6 =
       """
       sysctl -qw net.ipv6.conf.all.disable_ipv6=1 net.ipv6.conf.default.disable_ipv6=1
-      mv /usr/local/sbin/ip /usr/local/sbin/ip.real
       cat >/usr/local/sbin/ip <<'END'
       #!/bin/bash
       set -o pipefail
@@ -41,7 +40,7 @@ final class RealLinksTest {
         echo 'RTNETLINK answers: Address family not supported by protocol' >&2
         exit 2
       fi
-      ip.real "$@" <<<"$input" | sed 's/ addrgenmode [a-z0-9_]*//'
+      /sbin/ip "$@" <<<"$input" | sed 's/ addrgenmode [a-z0-9_]*//'
       END
       chmod 755 /usr/local/sbin/ip
       """;
@@ -69,7 +68,7 @@ final class RealLinksTest {
   @Test
   @Order(Integer.MAX_VALUE) // it does not undo its changes to the hosts
   void networks_fit_the_routes_of_their_nodes() {
-    NODES.forEach(host -> sh(host, EncryptedPortsTest.WITH_WIREGUARD));
+    
     sh(
         1,
         """
@@ -82,8 +81,8 @@ final class RealLinksTest {
     sh(2, WITHOUT_IPV6);
     sh(3, "ip link set eth0 mtu 1280");
     init(address(11));
-    deploy("app", "", "");
-    deploy("vault", "--opt encrypted", "--publish 8080:80");
+ sh(1, "skep swarm update --encrypt=false");
+ deploy("app", "", ""); deploy("vault", "--opt encrypted", "--publish 8080:80");
     assertThat(sh(1, "skep network inspect app")).contains("10.237.0.0/24", "mtu\": \"1450\"");
     assertThat(skep.typed(1, "network create --subnet 10.236.5.0/24 x").stderr())
         .contains("overlaps the route to 10.236.0.0/16 of node docker-node01");

@@ -194,18 +194,18 @@ final class RentedNetworkTest {
   @Order(5)
   void a_blocked_vxlan_port_is_a_problem_until_it_is_opened() {
     var firewall =
-        "add table inet provider; add chain inet provider in { type filter hook input priority -10; }; add rule inet provider in udp dport 4789 drop";
+        "add table inet provider; add chain inet provider in { type filter hook input priority -10; }; add rule inet provider in udp dport 51871 drop";
     lab.host(3).exec("nft", firewall).ok();
 
-    var cause = "between docker-node03 and the other nodes, probably because 4789/udp is blocked";
+    var cause = "between docker-node03 and the other nodes, probably because 51871/udp is blocked";
     eventually(TWO_MINUTES, () -> assertThat(status().stdout()).contains(cause));
     assertThat(status().exit()).isEqualTo(1);
     assertThat(status().stdout()).contains("$ skep why shop_");
     assertThat(shop.type("skep why api").ok())
-        .contains(cause, "allow 4789/udp between the nodes")
+        .contains(cause, "allow 51871/udp between the nodes")
         .doesNotContain("it is found as");
 
-    lab.host(3).exec("nft", "insert rule inet provider in udp dport 4789 accept").ok();
+    lab.host(3).exec("nft", "insert rule inet provider in udp dport 51871 accept").ok();
 
     eventually(
         Duration.ofSeconds(30), () -> assertThat(status().stdout()).doesNotContain("packet"));
@@ -231,7 +231,7 @@ final class RentedNetworkTest {
     assertThat(shop.type("skep why api").ok()).contains(fix);
     assertThat(shop.type("skep doctor").stdout())
         .contains("has lost Docker's rules", fix)
-        .doesNotContain("allow 4789/udp");
+        .doesNotContain("allow 51871/udp");
 
     // Pausing host 1 keeps the clients on host 3 while its Docker restarts.
     shop.type("skep node pause docker-node01").ok();
