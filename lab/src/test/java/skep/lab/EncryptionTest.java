@@ -1,5 +1,6 @@
 package skep.lab;
 
+import skep.base.testing.Obeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -57,6 +58,7 @@ final class EncryptionTest {
     }
   }
 
+  @Obeys("encryption-pending")
   @Test
   @Order(3)
   void a_blocked_tunnel_keeps_the_swarm_from_switching_and_is_named() {

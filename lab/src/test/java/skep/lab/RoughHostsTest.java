@@ -110,7 +110,8 @@ final class RoughHostsTest {
     changeAndRollBack();
     runFirstService();
     readTenMegabytesFromAnotherNode();
-    assertThat(type("skep doctor").ok())
+ assertNothingReadableCrosses();
+ assertThat(type("skep doctor").ok())
         .contains("full-size packets pass between nodes (6 tested)", "\n0 problems");
 
     for (var host : servers()) {
@@ -267,13 +268,46 @@ final class RoughHostsTest {
 
   private void readTenMegabytesFromAnotherNode() {
     var node = type("skep service ps --format '{{.Node}}' guestbook_db").ok();
-    type("skep service create --name client --network guestbook_default --constraint node.hostname!="
+    type("skep service create --name client -p 9999:9999/udp --network guestbook_default --constraint node.hostname!="
             + node
             + " --mount type=tmpfs,dst=/var/lib/postgresql/data postgres:15 sleep 3600")
         .ok();
 
     var query = "psql -h db -Atc \"select repeat(chr(120), 10000000)\" | wc -c";
     assertThat(type("skep exec client sh -c '" + query + "'").ok()).isEqualTo("10000001");
+  }
+
+  /// The same capture without encryption shows that it would find each text.
+  private void assertNothingReadableCrosses() {
+    var texts = List.of("a-cookie", "a-query", "to-a-network", "to-a-port");
+    assertThat(sentBetweenServers()).doesNotContain(texts);
+    type("skep swarm update --encrypt=false").ok();
+    Await.within(SOON, "the texts are readable", () -> texts.stream().allMatch(sentBetweenServers()::contains));
+    type("skep swarm update --encrypt").ok();
+  }
+
+  private String sentBetweenServers() {
+    var node = type("skep service ps --format '{{.Node}}' client").ok();
+    var client = lab.host(Integer.parseInt(node.replace("docker-node", "")));
+    var addresses = String.join(" or ", servers().stream().map(Host::address).toList());
+    var filter = "'src host (%1$s) and dst host (%1$s)'".formatted(addresses);
+    var inClient =
+        """
+        id=$(docker ps -q -f name=client); pid=$(docker inspect -f '{{.State.Pid}}' $id)
+        db=$(docker exec $id psql -h db -Atc "select host(inet_server_addr()) as \\"a-query\\"")
+        nsenter -n -t $pid bash -c "echo to-a-network >/dev/udp/$db/9"
+        """;
+    var text = new StringBuilder();
+    for (var host : servers()) {
+      Runnable requests = () -> {
+        client.exec("sh", "-ec", inClient).ok();
+        type("curl -b a-cookie=1 --cacert %s --resolve app.example.com:443:%s https://app.example.com/"
+            .formatted(lab.tlsDirectory().resolve("issuer.pem"), host.publicAddress())).ok();
+        type("bash -c 'echo to-a-port >/dev/udp/%s/9999'".formatted(host.publicAddress())).ok();
+      };
+      text.append(PacketCapture.text(host, filter, requests));
+    }
+    return text.toString();
   }
 
   private void getCertificateAndNotice() throws IOException {

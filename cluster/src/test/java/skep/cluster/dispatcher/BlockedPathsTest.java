@@ -1,5 +1,8 @@
 package skep.cluster.dispatcher;
 
+import skep.cluster.overlay.Overlay;
+import skep.core.store.StoredObjects;
+import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -57,6 +60,22 @@ class BlockedPathsTest {
     NODES.forEach(this::connect);
 
     assertThat(rounds(1, (from, _) -> from.equals("n1"))).isEmpty();
+  }
+
+  @Test
+  void a_blocked_tunnel_is_named_for_networks_and_for_published_ports() {
+    cluster.put(StoredObjects.cluster().withTunnelUse(TunnelUse.ALL));
+    for (var node : cluster.state().nodes().values()) {
+      cluster.put(node.withDescription(node.description().withDataPath(Overlay.SIMULATED.dataPath())));
+    }
+
+    publisher.pinged(cluster.state(), "n1", new PathsPinged(List.of(new PathPing("n2", "", true, false)), false));
+    assertThat(problems()).isEmpty();
+    publisher.pinged(cluster.state(), "n2", new PathsPinged(List.of(new PathPing("n1", "", true, false)), false));
+
+    assertThat(problems()).extracting(NetworkProblem::network).containsExactly("app", "ingress");
+    assertThat(problems()).extracting(NetworkProblem::text)
+        .containsOnly("no packet passes between n1 and n2, probably because 51871/udp is blocked");
   }
 
   private static boolean hasN3(String from, String to) {

@@ -1,5 +1,6 @@
 package skep.shell.rules;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -81,19 +82,8 @@ final class ChangedNetworksTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '"',
-      textBlock =
-          """
-          internal: true                                | internal
-          driver_opts: {encrypted: ''}                  | encrypted
-          driver_opts: {encrypted: null}                | encrypted
-          driver_opts: {encrypted: 'false'}             | encrypted
-          internal: true, driver_opts: {encrypted: 'x'} | internal
-          """)
-  void a_missing_protection_is_refused_before_any_change(String settings, String missing)
-      throws IOException {
+  @ValueSource(strings = {INTERNAL, INTERNAL + ", " + ENCRYPTED})
+  void a_missing_protection_is_refused_before_any_change(String settings) throws IOException {
     write(1, "");
     skep("up --in-place").exits(0);
     write(
@@ -113,7 +103,7 @@ final class ChangedNetworksTest {
       assertThat(refusal(line))
           .as(line)
           .contains(
-              "the files make network %s_default %s, but".formatted(name, missing),
+              "the files make network %s_default internal, but".formatted(name),
               "`skep down -p %s`".formatted(name));
     }
     assertThat(swarm.state().revision()).isEqualTo(revision);
@@ -136,18 +126,18 @@ final class ChangedNetworksTest {
     skep(up).exits(0);
   }
 
-  /// The swarm's nodes cannot encrypt, so the command does not wait for the task.
-  @Test
-  void the_advice_also_encrypts() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"''", "null", "'false'"})
+  void a_network_that_asks_for_encryption_later_keeps_it_whatever_the_setting(String value) throws IOException {
     write(1, "");
     skep("up").exits(0);
-    write(1, ENCRYPTED);
+    var container = swarm.container(name + "_db");
+    write(1, "driver_opts: {encrypted: %s}".formatted(value));
 
-    obeyDown(skep("up").exits(4).err());
+    assertThat(skep("up").exits(0).err()).doesNotContain("keeps its settings");
 
-    skep("up --no-wait").exits(0);
     assertThat(network().isEncrypted()).isTrue();
-    skep("up --no-wait").exits(0);
+    assertThat(swarm.container(name + "_db")).isEqualTo(container);
   }
 
   @Test

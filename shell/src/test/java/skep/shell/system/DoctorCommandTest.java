@@ -1,5 +1,8 @@
 package skep.shell.system;
 
+import skep.cluster.overlay.Overlay;
+import skep.core.reconcile.World;
+import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
@@ -293,10 +296,12 @@ class DoctorCommandTest {
 
   @Test
   void the_tunnels_are_not_called_ok_while_a_node_lacks_one() {
-    var nodes = List.of(Views.node("m1", "ready"));
+    var able = World.node("m1");
+    able = able.withDescription(able.description().withDataPath(Overlay.SIMULATED.dataPath()));
 
-    assertThat(SwarmFindings.tunnels(true, nodes)).isEmpty();
-    assertThat(SwarmFindings.tunnels(true, List.of(Views.node("m1", "down"))))
+    assertThat(SwarmFindings.tunnels(TunnelUse.ALL, List.of(able, Views.node("m2", "ready")))).isEmpty();
+    assertThat(SwarmFindings.tunnels(TunnelUse.IDLE, List.of(able, able))).isEmpty();
+    assertThat(SwarmFindings.tunnels(TunnelUse.ALL, List.of(able, Views.node("m2", "down"))))
         .extracting(Finding::grade)
         .containsExactly(Finding.Grade.OK);
   }

@@ -1,5 +1,7 @@
 package skep.cluster.api.server;
 
+import skep.core.reconcile.World;
+import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.cluster.api.SampleSwarm.request;
 
@@ -209,12 +211,12 @@ class QuorumLossTest {
   }
 
   @Test
-  void a_node_without_a_tunnel_is_a_problem_once_ports_are_encrypted() {
+  void a_node_without_a_tunnel_is_a_problem_once_the_swarm_is_encrypted() {
     assertThat(kinds(status())).doesNotContain("tunnel-missing");
     var cluster = manager.state().cluster().orElseThrow();
 
     manager.write(
-        draft -> draft.put(cluster.withSpec(cluster.spec().withEncryptPorts(Optional.of(true)))));
+        draft -> { draft.put(cluster.withTunnelUse(TunnelUse.ALL)); draft.put(World.node("bare")); });
 
     assertThat(kinds(status())).contains("tunnel-missing");
   }

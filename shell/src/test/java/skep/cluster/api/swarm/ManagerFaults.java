@@ -1,5 +1,6 @@
 package skep.cluster.api.swarm;
 
+import skep.core.reconcile.World;
 import static skep.shell.Views.NOW;
 
 import java.time.Duration;
@@ -40,7 +41,8 @@ public final class ManagerFaults {
     var draft = new Draft(ClusterState.EMPTY);
     draft.put(
         ModelJson.read(Cluster.class, "{\"ID\":\"id\",\"Spec\":{\"SkepEncryptPorts\":true}}"));
-    draft.put(Views.node("n2", "ready"));
+    draft.put(World.node("n1"));
+ draft.put(World.node("n2"));
     var leader = Optional.of("stalled");
     var sight =
         new GroupView(
