@@ -15,13 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `--open-firewall` opens no database to the internet, except one that 0.9.0 has deployed. The
-/// hosts have ufw, and this machine connects to their public addresses.
+/// A database does not answer from outside unless it is declared, or 0.9.0 has deployed it. The hosts
+/// have ufw, and this machine connects to their public addresses.
 @Tag("slow")
 final class DatabasePortsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int EARLIER = 6379;
   private static final int NEW = 16379;
+ private static final String PING = "bash -c 'exec 3<>/dev/tcp/127.0.0.1/%d; echo PING >&3; read -t 20 -n 1 <&3'";
 
   @AutoClose private BareHosts hosts;
 
@@ -35,7 +36,7 @@ final class DatabasePortsTest {
   }
 
   @Test
-  void a_databases_port_stays_closed_unless_it_is_public_or_was_open() {
+  void a_port_that_was_open_stays_open() {
     var all = hosts.lab().hosts();
     // ufw's rate limit for SSH allows too few connections for this test's bootstraps.
     all.forEach(host -> sh(host, "ufw allow 22/tcp"));
@@ -46,54 +47,55 @@ final class DatabasePortsTest {
 
     skep("bootstrap apply --yes").ok();
     skep("bootstrap add --yes --role worker ubuntu@" + hosts.host(2).publicAddress()).ok();
-    var again = skep(up("old", EARLIER, "changed=1"));
-    again.ok();
-    assertThat(again.stderr())
-        .contains("old_redis publishes Redis's port 6379", "127.0.0.1:6379:6379");
-    await("the earlier port is open", () -> all.stream().allMatch(it -> isOpen(it, EARLIER)));
+    skep(up("old", EARLIER, "changed=1")).ok();
+await("the earlier port is open", () -> all.stream().allMatch(it -> isOpen(it, EARLIER)));
     await(
         "status knows",
         () ->
             status("old")
                 .contains("neither ufw nor firewalld protects it on docker-node01, docker-node02"));
 
+    }
+
+  @Test
+  void a_new_port_listens_on_loopback_until_a_label_or_the_owners_rule_declares_it() {
+    var all = hosts.lab().hosts();
+    var one = hosts.host(1);
+    var two = hosts.host(2);
+    all.forEach(host -> sh(host, "ufw allow 22/tcp"));
+    skep("bootstrap apply --yes --open-firewall ubuntu@%s ubuntu@%s".formatted(one.publicAddress(), two.publicAddress())).ok();
+
     var first = skep(up("shop", NEW, ""));
     first.ok();
-    assertThat(first.stderr())
-        .contains("the firewall blocks port 6379 of shop_redis on docker-node01, docker-node02")
-        .doesNotContain("ufw allow");
+    assertThat(first.stderr()).contains("loopback address only", "skep.public-ports=6379").doesNotContain("ufw allow");
     assertThat(all).noneMatch(host -> isOpen(host, NEW));
-    assertThat(status("shop"))
-        .contains("ports gap", "the firewall blocks it")
-        .doesNotContain("failing");
-    assertThat(skep("doctor").ok())
-        .contains("shop_redis publishes")
-        .doesNotContain("allow " + NEW, "allow " + EARLIER);
+    all.forEach(host -> sh(host, PING.formatted(NEW)));
+    assertThat(status("shop")).doesNotContain("ports gap", "failing");
+    assertThat(skep("doctor").ok()).doesNotContain("shop_redis publishes", "allow " + NEW);
 
     assertThat(skep(up("shop", NEW, "skep.public-ports=6379")).stderr()).doesNotContain("warning");
     assertThat(all).allMatch(host -> isOpen(host, NEW));
-    assertThat(status("shop")).doesNotContain("ports gap");
+    skep(up("shop", NEW, "")).ok();
+    await("the port is closed again", () -> all.stream().noneMatch(host -> isOpen(host, NEW)));
 
-    assertThat(skep(up("shop", NEW, "")).stderr()).contains("the firewall blocks port 6379");
-    assertThat(all).noneMatch(host -> isOpen(host, NEW));
+    sh(one, "ufw allow from 203.0.113.0/24 to any port %d proto tcp".formatted(NEW));
+    await("the owner's rule opens the port", () -> isOpen(one, NEW));
+    assertThat(isOpen(two, NEW)).isFalse();
+    assertThat(status("shop")).doesNotContain("ports gap", "failing");
 
-    var rules = List.of("allow from 203.0.113.0/24 to any port %d proto tcp", "deny %d/tcp");
-    sh(hosts.host(1), "ufw " + rules.getFirst().formatted(NEW));
-    await(
-        "one rule is seen",
-        () -> status("shop").contains("your own rule restricts it on docker-node01"));
-    sh(hosts.host(2), "ufw " + rules.getLast().formatted(NEW));
-    await("the gap ends", () -> !status("shop").contains("ports gap"));
-    assertThat(skep(up("shop", NEW, "")).stderr()).doesNotContain("warning");
+    all.forEach(host -> sh(host, "ufw disable"));
+    await("the port closes with the firewall", () -> !isOpen(one, NEW));
+    assertThat(isOpen(two, NEW)).isFalse();
 
-    sh(hosts.host(2), "ufw disable");
-    await(
-        "the gap returns",
-        () -> status("shop").contains("neither ufw nor firewalld protects it on docker-node02"));
-    assertThat(isOpen(hosts.host(2), NEW)).isTrue();
+    var onHosts = "mode=host,target=6379,published=" + EARLIER;
+    skep("service create --name cache --mode global -p %s %s".formatted(onHosts, hosts.lab().image("redis"))).ok();
+    assertThat(all).noneMatch(host -> isOpen(host, EARLIER));
+    all.forEach(host -> sh(host, PING.formatted(EARLIER)));
+    skep("service update --label-add skep.public-ports=6379 cache").ok();
+    assertThat(all).allMatch(host -> isOpen(host, EARLIER));
   }
 
-  private String up(String name, int port, String label) {
+private String up(String name, int port, String label) {
     var text =
         """
         name: %s

@@ -254,8 +254,9 @@ public record IngressTable(
   /// @param isClientAddressKept whether tasks see the client's address, if the node supports it
   /// @param isAccelerated whether the kernel (nftables) may forward connections without the proxy
   /// @param hostIps the only addresses on which a node opens the port, as in {@link PortConfig}
-  /// @param isDatabase whether the port is a database port that nobody has declared public
+  /// @param isDatabase whether the port is private, as a database's, and not declared public
   /// @param isLeftClosed whether nodes leave the port closed in the host's firewall
+  /// @param requestedIps for a port that [#isConfined], the addresses that its service asks for
   @Json
   public record RouteOptions(
       @Json.Property("ProxyProtocol") boolean isProxyProtocol,
@@ -263,13 +264,30 @@ public record IngressTable(
       @Json.Property("Accelerate") boolean isAccelerated,
       @Json.Property("HostIPs") List<String> hostIps,
       @Json.Property("Database") boolean isDatabase,
-      @Json.Property("LeftClosed") boolean isLeftClosed) {
+      @Json.Property("LeftClosed") boolean isLeftClosed,
+ @Json.Property("RequestedIPs") List<String> requestedIps) {
 
     public static final RouteOptions NONE =
         new RouteOptions(false, false, false, List.of(), false, false);
 
     public RouteOptions {
       hostIps = Fields.list(hostIps);
+ requestedIps = Fields.list(requestedIps);
+    }
+
+    /// For a port that is not confined.
+    public RouteOptions(boolean isProxyProtocol, boolean isClientAddressKept, boolean isAccelerated, List<String> hostIps, boolean isDatabase, boolean isLeftClosed) {
+      this(isProxyProtocol, isClientAddressKept, isAccelerated, hostIps, isDatabase, isLeftClosed, List.of());
+    }
+
+    /// Whether the port is on the loopback address only because it is private.
+    public boolean isConfined() {
+      return isDatabase && PortConfig.areLoopback(hostIps);
+    }
+
+    /// Returns these options with the addresses that the service asks for.
+    public RouteOptions asRequested() {
+      return new RouteOptions(isProxyProtocol, isClientAddressKept, isAccelerated, requestedIps, isDatabase, isLeftClosed);
     }
   }
 

@@ -27,4 +27,8 @@ public record Feature(String name, int level) {
 
   /// The swarm records its [TunnelUse].
   public static final Feature TUNNEL = new Feature("encryption between the nodes", LEVEL);
+
+  /// A service has a [Confinement].
+  public static final Feature CONFINEMENT =
+      new Feature("keeping a private port or router from the outside", LEVEL);
 }

@@ -61,6 +61,27 @@ public final class RouteLabels {
     return !beginningWith(PREFIX, labels).isEmpty();
   }
 
+  /// The labels, as `NAME=VALUE`, that put a Traefik router only on entry points that may be
+  /// private, such as `vpn`.
+  public static List<String> privateEntryPoints(SortedMap<String, String> labels) {
+    return beginningWith(TraefikLabels.PREFIX, labels).entrySet().stream()
+        .filter(label -> TraefikLabels.isPrivateEntry(label.getKey(), label.getValue()))
+        .map(label -> label.getKey() + "=" + label.getValue())
+        .toList();
+  }
+
+  /// Adds a public entry point to each of the [#privateEntryPoints] in `opened`. That changes
+  /// nothing else about the router, because one secure entry point suffices for HTTPS.
+  static SortedMap<String, String> withPublicEntryPoints(
+      SortedMap<String, String> labels, List<String> opened) {
+    if (opened.isEmpty()) {
+      return labels;
+    }
+    var changed = new TreeMap<>(labels);
+    changed.replaceAll((name, value) -> opened.contains(name + "=" + value) ? value + ",web" : value);
+    return changed;
+  }
+
   /// The auth servers that these labels name, without the cost of reading their routes.
   public static List<AuthAddress> authServers(SortedMap<String, String> labels) {
     // Called for all services whenever one gets a task. Traefik's prefix sorts after ours.

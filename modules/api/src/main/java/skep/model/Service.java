@@ -37,6 +37,7 @@ import skep.model.TaskSpec.RestartPolicy;
 /// @param openedDatabasePorts the exposed container ports of databases that an earlier version of
 ///   skep has deployed, and that therefore stay open in firewalls; if absent, all exposed ports are
 ///   opened (skep's field)
+/// @param confinement absent: ports and routers are as open as the spec asks (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -57,7 +58,8 @@ public record Service(
     @Json.Property("SkepAddressesSince") Optional<Version> addressesSince,
     @Json.Property("SkepConfinedAuthServers") List<String> confinedAuthServers,
     @Json.Property("SkepReplacedImages") SortedMap<String, String> replacedImages,
-    @Json.Property("SkepOpenedDatabasePorts") Optional<List<String>> openedDatabasePorts)
+    @Json.Property("SkepOpenedDatabasePorts") Optional<List<String>> openedDatabasePorts,
+ @Json.Property("SkepConfinement") Optional<Confinement> confinement)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -88,6 +90,7 @@ public record Service(
     confinedAuthServers = Fields.list(confinedAuthServers);
     replacedImages = Fields.map(replacedImages);
     openedDatabasePorts = Fields.option(openedDatabasePorts).map(List::copyOf);
+ confinement = Fields.option(confinement);
   }
 
   /// A new service, before any reconciler has seen it.
@@ -138,10 +141,38 @@ public record Service(
         : template;
   }
 
-  /// Whether `port` is an exposed database port that skep does not open in the nodes' firewalls.
+  /// Whether `port`, as the spec asks for it, listens on the loopback address instead.
+  public boolean confines(PortConfig port) {
+    return confinement.filter(it -> it.confines(spec, port)).isPresent();
+  }
+
+  /// Returns the requested `port` with the addresses on which it listens.
+  public PortConfig effective(PortConfig port) {
+    return confines(port) ? port.onLoopback() : port;
+  }
+
+  /// Whether `port` is a private port that skep does not open in the nodes' firewalls.
   public boolean leavesClosed(PortConfig port) {
-    return DatabasePorts.isExposed(spec, port)
-        && openedDatabasePorts.filter(opened -> !opened.contains(port.target())).isPresent();
+    return confines(port) || (PrivatePorts.isDatabase(spec, port)
+        && openedDatabasePorts.filter(opened -> !opened.contains(port.target())).isPresent());
+  }
+
+  /// The [RouteLabels#privateEntryPoints] whose routers serve everybody, because an earlier version
+  /// of skep has deployed them.
+  public List<String> openedEntryPoints() {
+    return RouteLabels.privateEntryPoints(reachedSpec().labels()).stream()
+        .filter(label -> confinement.map(it -> it.keptOpen().contains(label)).orElse(true))
+        .toList();
+  }
+
+  /// The labels from which its routes are read.
+  public SortedMap<String, String> routeLabels() {
+    return RouteLabels.withPublicEntryPoints(reachedSpec().labels(), openedEntryPoints());
+  }
+
+  @Override
+  public Feature feature() {
+    return confinement.isPresent() ? Feature.CONFINEMENT : Feature.NONE;
   }
 
   /// The id of the image that new containers of `template` get in place of the deployed one.
@@ -172,8 +203,13 @@ public record Service(
         .orElse(spec);
   }
 
-  /// The ports of this service: those the allocator chose, or those of the spec until it has run.
+  /// The [#requestedPorts] with the addresses on which they listen.
   public List<PortConfig> ports() {
+    return confinement.isEmpty() ? requestedPorts() : requestedPorts().stream().map(this::effective).toList();
+  }
+
+  /// The ports that the allocator chose, or those of the spec until it has run.
+  public List<PortConfig> requestedPorts() {
     return endpoint.map(Endpoint::ports).orElse(spec.endpointSpec().ports());
   }
 
@@ -182,7 +218,7 @@ public record Service(
   public List<PortConfig> freedPorts() {
     return endpoint.stream()
         .flatMap(known -> known.spec().ports().stream())
-        .filter(port -> port.publishedPort() != 0 && !ports().contains(port))
+        .filter(port -> port.publishedPort() != 0 && !requestedPorts().contains(port))
         .toList();
   }
 
@@ -190,6 +226,7 @@ public record Service(
   /// latter have no published number.
   public EndpointSpec taskEndpoint() {
     var ports = new ArrayList<>(spec.endpointSpec().ports());
+ ports.replaceAll(port -> port.isHostMode() ? effective(port) : port);
     for (var route : RouteLabels.read(spec.labels(), Fields.map(null)).routes()) {
       var wanted = PortConfig.of("tcp", route.targetPort(), 0, "ingress");
       boolean isThere =

@@ -42,6 +42,10 @@ final class TraefikLabels {
   private static final Pattern PUBLIC_ENTRY =
       Pattern.compile("(?i)((web|https?|([iu]n)?secured?|public|external|80|443)[-_]?){1,4}");
 
+  /// The label with the entry points of a router, or of a frontend of version 1.
+  private static final Pattern ENTRY_LABEL =
+      Pattern.compile("(?i)traefik\\.(http\\.routers\\.[^.]+|([^.]+\\.)?frontend)\\.entrypoints");
+
   /// A rule that is for the hosts that it names only.
   private static final Pattern NAMED_HOSTS = Pattern.compile("host[(:][^|]*");
 
@@ -169,13 +173,14 @@ final class TraefikLabels {
     if (redirectsAll(prefix)) {
       return;
     }
-    noteUnusual(label(prefix + "entrypoints"), isTls);
+    
     middlewares.beginRouter();
     var known = Optional.<RouteSpec>empty();
     try {
       var draft = withRouterOptions(RouteSpec.of(new Match("*", "/"), 0), prefix);
       known = Optional.of(draft);
       boolean isRedirect = !isTls && draft.wantsTls();
+      draft = closedIfPrivate(draft, prefix, isTls);
       draft = withService(draft, target.isEmpty() ? onlyService(name) : nameOf(target));
       draft = isTls ? draft.withTls(RouteSpec.AUTOMATIC) : draft;
       var rule = needed(prefix + "rule");
@@ -196,7 +201,7 @@ final class TraefikLabels {
         if (isRedirect) {
           routes.addRedirect(route);
         } else {
-          routes.add(route);
+          add(route, prefix);
         }
         if (isMaybeSecure) {
           routes.noteMaybeSecure(route);
@@ -241,13 +246,33 @@ final class TraefikLabels {
         .withIsTaskHttp2(!scheme.isEmpty() && RouteLabels.isHttp2(scheme));
   }
 
-  private void noteUnusual(String entryPoints, boolean isTls) {
-    for (var entry : words(entryPoints)) {
-      if (!PUBLIC_ENTRY.matcher(entry).matches()) {
-        notes.add(
-            "entry point %s is port %d of every node: if it is private, remove its router or add a password"
-                .formatted(entry, isTls ? 443 : 80));
-      }
+  /// Whether the label names entry points, and none that everybody is known to reach.
+  static boolean isPrivateEntry(String label, String value) {
+    return ENTRY_LABEL.matcher(label).matches()
+        && !words(value).isEmpty()
+        && words(value).stream().noneMatch(PUBLIC_ENTRY.asMatchPredicate());
+  }
+
+  private boolean isPrivate(String prefix) {
+    return isPrivateEntry(prefix + "entrypoints", label(prefix + "entrypoints"));
+  }
+
+  private RouteSpec closedIfPrivate(RouteSpec route, String prefix, boolean isTls) {
+    if (!isPrivate(prefix)) {
+      return route;
+    }
+    var reason = "entry point %s may be private".formatted(label(prefix + "entrypoints"));
+    notes.add(
+        "%s, so its router is closed: to serve it to everybody, set %sentrypoints=%s"
+            .formatted(reason, prefix, isTls ? "websecure" : "web"));
+    return route.withClosed(reason);
+  }
+
+  private void add(RouteSpec route, String prefix) {
+    if (isPrivate(prefix)) {
+      routes.addPrivate(route);
+    } else {
+      routes.add(route);
     }
   }
 
@@ -361,7 +386,7 @@ final class TraefikLabels {
       var segment = new TraefikLabels(merged, shared);
       segment.frontend();
       segment.routes.join(_ -> false).forEach(routes::add);
-      notes.addAll(segment.notes);
+      segment.notes.forEach(note -> notes.add(note.replace("set " + PREFIX + "frontend.", "set " + prefix + "frontend.")));
       unserved.addAll(segment.unserved);
     }
   }
@@ -383,7 +408,7 @@ final class TraefikLabels {
               .withIsPlainToo(entryPoints.isEmpty() && !isRedirected)
               .withPriority(priority(FRONTEND))
               .withCookie(cookie("traefik.backend.loadbalancer.stickiness"));
-      noteUnusual(entryPoints, draft.wantsTls());
+      
       var protocol = label("traefik.protocol");
       draft = draft.withIsTaskHttp2(!protocol.matches("(ws)?") && RouteLabels.isHttp2(protocol));
       var options = new TreeMap<>(RouteLabels.beginningWith(FRONTEND, labels));
@@ -393,7 +418,8 @@ final class TraefikLabels {
         draft = withFrontend(draft, label.getKey(), label.getValue());
       }
       known = Optional.of(draft);
-      frontendRule(draft.withTargetPort(portOf("traefik.port")), rule);
+      draft = closedIfPrivate(draft, FRONTEND, draft.wantsTls());
+ frontendRule(draft.withTargetPort(portOf("traefik.port")), rule);
     } catch (IllegalArgumentException e) {
       notes.add(FRONTEND + "rule is not served: " + e.getMessage());
       notServed(rule, known);
@@ -454,7 +480,7 @@ final class TraefikLabels {
     }
     for (var host : hosts) {
       for (var path : paths) {
-        routes.add(route.withMatch(RouteLabels.match(host + path)));
+        add(route.withMatch(RouteLabels.match(host + path)), FRONTEND);
       }
     }
   }

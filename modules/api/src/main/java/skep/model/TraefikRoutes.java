@@ -31,6 +31,10 @@ final class TraefikRoutes {
   /// Plain routers that name no entry point. Traefik's settings may have given them TLS as well.
   private final List<RouteSpec> maybeSecure = new ArrayList<>();
 
+  /// Closed routers on private entry points. They yield to a public router for the same requests,
+  /// which is the one that Traefik gives to outside clients.
+  private final List<RouteSpec> privates = new ArrayList<>();
+
   TraefikRoutes(SortedSet<String> notes) {
     this.notes = notes;
   }
@@ -39,7 +43,11 @@ final class TraefikRoutes {
     (route.wantsTls() ? secure : plain).merge(route.match(), route, this::stricter);
   }
 
-  void addRedirect(RouteSpec route) {
+  void addPrivate(RouteSpec route) {
+ privates.add(route);
+ }
+
+ void addRedirect(RouteSpec route) {
     redirects.add(route);
   }
 
@@ -52,7 +60,8 @@ final class TraefikRoutes {
   /// @param isInternal whether a part of Traefik has these requests on HTTPS, so that a redirect
   ///   does not lead to the task
   List<RouteSpec> join(Predicate<Match> isInternal) {
-    routes.putAll(plain);
+    privates.forEach(it -> (it.wantsTls() ? secure : plain).putIfAbsent(it.match(), it));
+ routes.putAll(plain);
     secure.values().forEach(this::putSecure);
     var targets = routes.values().stream().filter(RouteSpec::wantsTls).toList();
     for (var redirect : redirects) {

@@ -270,7 +270,10 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & s.rule=Host(`a.test`) & s.tls=true & t.rule=Host(`a.test`) && Path(`/login`) & t.middlewares=https-redirect ~ a.test -> 80 both; a.test/login$ -> 80 auto
           r.rule=Host(`a.test`) & traefik.Enable=False ~ ^^
           r.rule=Host(`a.test`) & r.entrypoints=web-insecure ~ a.test -> 80 plain
-          r.rule=Host(`a.test`) & r.entrypoints=adminsecure ~ a.test -> 80 auto
+          r.rule=Host(`a.test`) & r.entrypoints=adminsecure ~ a.test -> 80 auto closed=yes
+          r.rule=Host(`a.test`) & r.entrypoints=adminsecure,web ~ a.test -> 80 auto
+          r.rule=Host(`a.test`) & r.entrypoints=vpn & s.rule=Host(`a.test`) & s.entrypoints=web ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & r.entrypoints=vpnsecure & s.rule=Host(`a.test`) & s.middlewares=https-redirect ~ a.test -> 80 auto closed=yes
           r.rule=Host(`a.test`) & lb.sticky=false ~ a.test -> 80 plain
           r.rule=Host(`a.test`) & lb.sticky.cookie.secure=true & lb.sticky.cookie.sameSite=none & lb.sticky.cookie.maxAge=9 ~ a.test -> 80 plain cookie=skep-task with=Max-Age=9,Secure,SameSite=None
           r.rule=Host(`a.test`) & r.middlewares=m,n & m.stripprefix.prefixes=/x & n.stripprefix.prefixes=/y ~ a.test -> 80 plain strip=/x/y,/x,/y
@@ -360,8 +363,9 @@ class RouteLabelsTest {
       textBlock =
           """
           r.entrypoints=web,web-secured & lb.passHostHeader=true & lb.sticky.cookie.httpOnly=true ~ ''
-          r.entrypoints=vpn ~ entry point vpn is port 80 of every node: if it is private, remove its router or add a password
-          r.tls=true & traefik.frontend.rule=Host:b.test & traefik.port=80 & traefik.frontend.entryPoints=vpn ~ entry point vpn is port 80 of every node: if it is private, remove its router or add a password
+          r.entrypoints=vpn ~ entry point vpn may be private, so its router is closed: to serve it to everybody, set traefik.http.routers.r.entrypoints=web
+          r.tls=true & traefik.frontend.rule=Host:b.test & traefik.port=80 & traefik.frontend.entryPoints=vpn ~ entry point vpn may be private, so its router is closed: to serve it to everybody, set traefik.frontend.entrypoints=web
+          r.tls=true & traefik.a.frontend.rule=Host:b.test & traefik.port=80 & traefik.a.frontend.entryPoints=vpn ~ entry point vpn may be private, so its router is closed: to serve it to everybody, set traefik.a.frontend.entrypoints=web
           r.rule=Host(`a.test`) ~ router r has plain HTTP only: if Traefik's entry point adds TLS, set traefik.http.routers.r.tls=true
           r.tls=true & r.priority=high ~ traefik.http.routers.r.priority=high is not supported and left out
           r.tls=true & lb.passHostHeader=false ~ passhostheader is not supported and left out

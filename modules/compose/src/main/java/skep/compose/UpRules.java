@@ -72,7 +72,6 @@ final class UpRules {
               changed = withServiceLabel(name, changed, ClusterInfo.LABEL, _ -> Optional.empty());
               changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
               changed = RolloutRules.withLabels(name, changed, faults);
-              warnOfInternalPorts(name, changed, file);
               return withLiteralTexts(withEntrypoint(withoutHostPorts(name, changed)));
             })
         .with("volumes", new Mapping(volumes, file.place()));
@@ -302,29 +301,6 @@ final class UpRules {
         .filter(text -> text.matches("\\d{1,5}(?:-\\d+)?(?:/tcp)?"))
         .forEach(text -> ports.add(Integer.parseInt(text.replaceFirst("\\D.*", ""))));
     return ports;
-  }
-
-  /// Docker publishes no port of a container that has only internal networks, but the ingress does.
-  private void warnOfInternalPorts(String name, Mapping service, Mapping file) {
-    var networks = service.fields("networks").keySet();
-    boolean isInternal =
-        !service.has("network_mode")
-            && (networks.isEmpty() ? List.of("default") : networks)
-                .stream()
-                    .map(file.fields("networks")::get)
-                    .allMatch(
-                        network -> network != null && network.text("internal").equals("true"));
-    var open =
-        service.items("ports").stream()
-            .filter(port -> !port.text("mode").equals("host"))
-            .filter(port -> !PortConfig.areLoopback(PortSpec.hostIps(port.text("host_ip"), "host")))
-            .findFirst();
-    if (isInternal && open.isPresent()) {
-      faults.warn(
-          open.get().place(),
-          "services." + name + ".ports",
-          "other hosts can connect, although the service has only internal networks; remove the ports, or publish them on 127.0.0.1");
-    }
   }
 
   private Mapping withoutHostPorts(String name, Mapping service) {

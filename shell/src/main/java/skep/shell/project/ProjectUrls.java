@@ -17,7 +17,7 @@ import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.core.urls.WebPorts;
-import skep.model.DatabasePorts;
+import skep.model.PrivatePorts;
 import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.PortConfig;
@@ -161,7 +161,7 @@ final class ProjectUrls {
             : services.stream()
                 .flatMap(service ->
                     service.ports().stream()
-                        .filter(port -> !DatabasePorts.isExposed(service.spec(), port)))
+                        .filter(port -> !PrivatePorts.isPrivate(service.spec(), port, List.of())))
                 .filter(port -> !port.isHostMode())
                 .filter(port -> PortConfig.coversFamily(port.hostIps(), hosts.getFirst()))
                 .filter(port -> WebPorts.rank(port) > 0)

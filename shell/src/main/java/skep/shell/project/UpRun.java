@@ -16,7 +16,6 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.model.Service;
-import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.FileFaults;
 import skep.project.stack.SpecJson;
 import skep.project.up.FileNotes;
@@ -130,12 +129,10 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     return result.map(goal).orElseGet(() -> endDryRun(plans.getLast()));
   }
 
-  /// Prints warnings about firewalls, databases and client addresses for the accepted deployment.
+  /// Prints warnings about firewalls and client addresses for the accepted deployment.
   private void afterAccepted(CommandContext snapshotContext, UpResult result) {
     var specs = result.specs();
     FirewallWarnings.print(snapshotContext, specs.services().keySet());
-    var oldSpecs = result.plan().changes().deployed().stream().map(Service::spec).toList();
-    DatabaseWarnings.after(snapshotContext, SpecJson.read(specs).values(), oldSpecs);
     ClientAddressWarnings.print(
         snapshotContext, specs.services().keySet(), ServicesApi.ofStack(specs.stack()));
   }

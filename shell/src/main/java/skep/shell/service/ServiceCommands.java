@@ -25,7 +25,6 @@ import skep.model.Service;
 import skep.model.Task.TaskState;
 import skep.project.image.ImageResolver;
 import skep.project.rollout.AwaitedService;
-import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.protocol.RandomName;
@@ -192,12 +191,10 @@ public final class ServiceCommands {
     if (!arguments.isOn(ServiceOptions.NO_RESOLVE)) {
       spec = ImageResolver.pinned(context, spec);
     }
-    spec = withCheckedPorts(context, arguments.texts("--publish"), spec);
+    warnOfWidened(context, arguments.texts("--publish"));
     var id = ServiceWrite.create(context, spec);
     context.line(id);
-    var exit = await(context, arguments, AwaitedService.changed(id, name));
-    DatabaseWarnings.after(context, List.of(SpecJson.read(spec)), List.of());
-    return exit;
+    return await(context, arguments, AwaitedService.changed(id, name));
   }
 
   /// Warns of a flag that stands behind the image: it goes to the container, as with Docker.
@@ -223,7 +220,7 @@ public final class ServiceCommands {
           ImageResolver.updated(
               context, write.spec(), spec, !arguments.isOn(ServiceOptions.NO_RESOLVE));
     }
-    spec = withCheckedPorts(context, arguments.texts("--publish-add"), spec);
+    warnOfWidened(context, arguments.texts("--publish-add"));
     var awaited = write.update(spec);
     context.line(name);
     var before = write.service();
@@ -233,30 +230,20 @@ public final class ServiceCommands {
             && before.rules().triesNewVersions()
             && before.spec().mode().equals(SpecJson.read(spec).mode())
             && (before.rollout().isUpdating() || before.rollout().isPaused());
-    var exit = await(context, arguments, awaited.withName(name), isBesideRelease);
-    DatabaseWarnings.after(context, List.of(SpecJson.read(spec)), List.of(write.service().spec()));
-    return exit;
+    return await(context, arguments, awaited.withName(name), isBesideRelease);
   }
 
-  /// Warns of each port that will be open on more addresses than its flag names, and of databases'
-  /// ports.
-  ///
-  /// @param published the values of the flag, which `spec` has already
-  private static Value withCheckedPorts(
-      CommandContext context, List<String> published, Value spec) {
-    var ports =
+  /// Warns of each port that will be open on more addresses than its flag names.
+ private static void warnOfWidened(CommandContext context, List<String> published) {
+var ports =
         published.stream()
             .filter(text -> !RouteFlag.isRoute(text))
             .flatMap(text -> PortSpec.parse(text).stream())
             .toList();
     PortSpec.widened(ports).forEach(warning -> context.warn("warning: " + warning));
-    if (!ports.isEmpty()) {
-      DatabaseWarnings.before(context, List.of(SpecJson.read(spec)));
     }
-    return spec;
-  }
 
-  /// Networks of a service by their names, as people add and remove them; the spec has their ids.
+/// Networks of a service by their names, as people add and remove them; the spec has their ids.
   private record ServiceNetworks(CommandContext context) {
     Value named(Value spec, Arguments arguments) {
       if (!arguments.has("--network-add") && !arguments.has("--network-rm")) {

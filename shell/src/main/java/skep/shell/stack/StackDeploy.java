@@ -10,7 +10,6 @@ import skep.health.DifferenceText;
 import skep.model.Service;
 import skep.project.files.BindWarnings;
 import skep.project.image.ImagePins.Resolve;
-import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.StackUpdate;
@@ -53,8 +52,6 @@ public final class StackDeploy {
   static Exit run(CommandContext context, Arguments arguments) {
     boolean isDry = arguments.isOn("--dry-run");
     var specs = specs(context, arguments);
-    var services = SpecJson.read(specs).values();
-    DatabaseWarnings.before(context, services);
     var changes = compared(context, arguments, specs, isDry);
     if (isDry) {
       show(context, changes, "WOULD");
@@ -65,9 +62,6 @@ public final class StackDeploy {
       context.line("%s is as its files say".formatted(specs.stack()));
     }
     FirewallWarnings.print(context, specs.services().keySet());
-    var changed = Stacks.changedServices(changes).keySet();
-    DatabaseWarnings.after(
-        context, services.stream().filter(it -> changed.contains(it.name())).toList(), List.of());
     return arguments.isOn("--detach")
         ? Exit.OK
         : StackWait.await(

@@ -1,5 +1,6 @@
 package skep.shell.system;
 
+import skep.health.problems.ExposedPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -49,7 +50,6 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.TunnelUse;
 import skep.project.env.DeployRights;
-import skep.project.stack.DatabaseWarnings;
 import skep.protocol.ProbeReport;
 import skep.protocol.TcpProbe;
 import skep.shell.command.Arguments;
@@ -309,7 +309,7 @@ final class DoctorCommand {
     var tasks = List.copyOf(swarm.objects().tasks().values());
     return Stream.of(
             SwarmFindings.of(swarm.problemList(swarm.asOf())),
-            DatabaseWarnings.read(context, stored.stream().map(Service::spec).toList()).stream()
+            stored.stream().flatMap(service -> ExposedPort.of(service, swarm).stream())
                 .map(port -> Finding.note(DoctorCheck.INGRESS, port.text(), port.advice())),
             ClientAddressWarnings.ofGateways(stored, tasks).stream()
                 .map(warning -> Finding.note(DoctorCheck.CLIENTS, warning.text(), warning.fix())))

@@ -99,7 +99,7 @@ public record IngressView(ClusterState state, IngressFacts facts) {
         counters.map(PortCounters::bytesOut).orElse(0L),
         reported.stream().flatMap(report -> blockedSources(report, node, route)).toList(),
         reported.isPresent() && route.options().isDatabase()
-            ? Optional.of(fault.map(IngressView::cover).orElse(cover(reported.get(), port)))
+            ? Optional.of(fault.map(IngressView::cover).orElse(cover(reported.get(), route)))
             : Optional.empty());
   }
 
@@ -112,9 +112,13 @@ public record IngressView(ClusterState state, IngressFacts facts) {
   }
 
   /// Returns the firewall state of a port for which the node reports no fault. Such a port is open
-  /// to everybody, unless the node has not received the port yet.
-  private FirewallCover cover(NodeFacts node, PublishedPort port) {
-    boolean hasPort = node.version() >= facts.version() || counters(node, port).isPresent();
+  /// to everybody, unless it is confined or the node has not received it yet.
+  private FirewallCover cover(NodeFacts node, PortRoute route) {
+ if (route.options().isConfined()) {
+ return FirewallCover.CLOSED;
+ }
+ var port = route.published();
+boolean hasPort = node.version() >= facts.version() || counters(node, port).isPresent();
     return hasPort ? FirewallCover.OPEN : FirewallCover.UNKNOWN;
   }
 

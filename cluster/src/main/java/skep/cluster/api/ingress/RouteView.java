@@ -55,7 +55,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     var shared = IngressRouter.sharedLabels(state);
     var all = new ArrayList<RouteInfo>();
     for (var service : state.services().values()) {
-      var read = RouteLabels.read(service.reachedSpec().labels(), shared);
+      var read = RouteLabels.read(service.routeLabels(), shared);
       var notes = new ArrayList<>(read.faults());
       notes.addAll(read.notes());
       for (var spec : read.routes()) {

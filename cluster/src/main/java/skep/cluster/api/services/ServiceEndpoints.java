@@ -1,5 +1,6 @@
 package skep.cluster.api.services;
 
+import skep.core.upgrade.OpenedPorts;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +34,7 @@ import skep.health.ServiceHealth;
 import skep.health.TaskHealth;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.PullOptions;
-import skep.model.DatabasePorts;
+import skep.model.PrivatePorts;
 import skep.model.Deployment;
 import skep.model.Service;
 import skep.model.Service.JobStatus;
@@ -65,7 +66,9 @@ public final class ServiceEndpoints {
     var given = withCredentials(call, call.body(ServiceSpec.class));
     var spec = given.name().isEmpty() ? given.withName(RandomName.next(RANDOM)) : given;
     var request = new ControlRequest.CreateService(spec);
-    var warnings = new ArrayList<>(RouteRules.warnings(writes.manager().state(), spec));
+    var state = writes.manager().state();
+var warnings = new ArrayList<>(RouteRules.warnings(state, spec));
+warnings.addAll(OpenedPorts.warnings(state, OpenedPorts.planned(state, spec)));
     writes.manager().state().socketAccess().warning(spec).ifPresent(warnings::add);
     var service = Service.created("new", writes.manager().asOf(), spec, ClusterObject.Version.NONE);
     return withDataWarnings(writes, call, service, warnings)
@@ -109,8 +112,9 @@ public final class ServiceEndpoints {
             ? Rollbacks.previous(state, service, call.id(), warnings)
             : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
     warnings.addAll(RouteRules.warnings(state, spec));
+warnings.addAll(OpenedPorts.warnings(state, OpenedPorts.planned(state, spec)));
     if (isRollback) {
-      warnings.addAll(DatabasePorts.rollbackWarnings(service.spec(), spec));
+      
       ReturnedSpecs.warnings(state, spec, service.spec()).forEach(warnings::add);
       BadReleases.leaving(state, List.of(service)).ifPresent(warnings::add);
     } else {

@@ -36,7 +36,8 @@ public final class HostFirewall implements AutoCloseable {
   private volatile Optional<Member> member = Optional.empty();
   private volatile Optional<List<PublishedPort>> published = Optional.empty();
   private volatile List<String> nodes = List.of();
-  private volatile boolean hasLeft;
+  private volatile Runnable onChange = () -> {};
+private volatile boolean hasLeft;
   private volatile boolean isClosed;
 
   private record Member(int swarmPort, int raftPort, BooleanSupplier isManager) {}
@@ -56,6 +57,11 @@ public final class HostFirewall implements AutoCloseable {
 
   public FirewallState state() {
     return state;
+  }
+
+  /// Sets what runs, on the firewall's thread, after the [#state] has changed.
+  public void onChange(Runnable listener) {
+    onChange = listener;
   }
 
   /// Sets the ports on which this node listens whenever it is a manager.
@@ -123,10 +129,14 @@ public final class HostFirewall implements AutoCloseable {
         LOG.log(Level.WARNING, "firewall: " + error);
       }
     }
-    boolean isFiltering = rules.isPresent() || !error.isEmpty();
+    var before = state;
+boolean isFiltering = rules.isPresent() || !error.isEmpty();
     state =
         isFiltering ? new FirewallState(true, rules, isManaged, ports, error) : FirewallState.NONE;
-    if (isManaged && (isInformed || !error.isEmpty())) {
+    if (!state.equals(before)) {
+onChange.run();
+}
+if (isManaged && (isInformed || !error.isEmpty())) {
       host.report(error.isEmpty() ? "ok" : error);
     }
   }

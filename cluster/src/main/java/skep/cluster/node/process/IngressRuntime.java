@@ -102,6 +102,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
     this.proxyLog = process.map(it -> new RemoteRequestLog(it, kept.orElseThrow()));
     this.firewall = process.map(_ -> HostFirewall.start(loop::fail));
+ firewall.ifPresent(host -> host.onChange(() -> loop.execute(this::followFirewall)));
   }
 
   /// @param process empty on other systems than Linux
@@ -192,6 +193,14 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   private void restartProxy() {
     if (proxy.filter(RemoteDataPath::isProxyMissing).isPresent()) {
+      apply(served);
+      hasProxyChanged = true;
+    }
+  }
+
+  /// Confined ports follow the owner's rules also while the node has no manager.
+  private void followFirewall() {
+    if (!firewall().served(served).equals(servedFirewall.served(served))) {
       apply(served);
       hasProxyChanged = true;
     }
@@ -350,7 +359,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     servedFirewall = firewall();
     var faults = listen(table);
     firewall.ifPresent(host -> host.publish(FirewallState.toOpen(table, faults)));
-    return servedFirewall.faults(table, faults);
+    return servedFirewall.faults(servedFirewall.served(table), faults);
   }
 
   private List<PortFault> listen(IngressTable table) {
@@ -366,7 +375,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     }
     var serving = path.orElseGet(this::begin);
     path = Optional.of(serving);
-    return serving.apply(table).problems().stream().map(IngressRuntime::fault).toList();
+    return serving.apply(servedFirewall.served(table)).problems().stream().map(IngressRuntime::fault).toList();
   }
 
   /// Rules and proxies of an earlier daemon would still take connections to ports that nobody

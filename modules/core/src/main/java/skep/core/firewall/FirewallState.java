@@ -57,6 +57,20 @@ public record FirewallState(
     return listening(table.withRoutes(routes.toList()), faults);
   }
 
+  /// Returns `table` as this node serves it. A confined port gets its requested addresses while the
+  /// firewall is known to allow it only to clients that the host's owner has chosen for it.
+  public IngressTable served(IngressTable table) {
+    return table.withRoutes(
+        table.routes().stream()
+            .map(it -> it.options().isConfined() && isRestricted(it.published()) ? it.withOptions(it.options().asRequested()) : it)
+            .toList());
+  }
+
+  private boolean isRestricted(PublishedPort port) {
+    return error.isEmpty()
+        && rules.filter(it -> it.access(port).kind() == PortAccess.Kind.RESTRICTED).isPresent();
+  }
+
   /// Whether every client may reach the port. Only then may the kernel forward it to tasks, since
   /// forwarded packets do not pass the firewall's rules for incoming ones.
   public boolean isOpenToAll(PublishedPort port) {

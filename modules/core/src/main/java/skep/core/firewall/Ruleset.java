@@ -76,7 +76,7 @@ public sealed interface Ruleset permits Ufw, Firewalld {
               new PortFault(
                   port,
                   PortFault.DATABASE_CLOSED,
-                  "%s blocks %s, which is a database's port".formatted(name(), port)));
+                  "%s blocks %s, which is a private port".formatted(name(), port)));
     };
   }
 

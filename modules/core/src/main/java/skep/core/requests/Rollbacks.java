@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import skep.core.upgrade.OpenedPorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.model.DatabasePorts;
+import skep.model.PrivatePorts;
 import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
@@ -84,7 +85,7 @@ public final class Rollbacks {
       } else if (!Revisions.difference(before, service.spec(), kept.orElseThrow()).isEmpty()
           || service.replacedImage(target.get().taskTemplate()).isPresent()) {
         ReplacedImages.warning(service, target.get()).ifPresent(warnings::add);
-        warnings.addAll(DatabasePorts.rollbackWarnings(service.spec(), target.get()));
+        warnings.addAll(OpenedPorts.warnings(before, OpenedPorts.planned(before, target.get())));
         if (!request.isStack()) {
           BadReleases.warning(before, service, target.get()).ifPresent(warnings::add);
         }

@@ -1,5 +1,7 @@
 package skep.core.requests;
 
+import java.util.Optional;
+import skep.core.upgrade.OpenedPorts;
 import static skep.core.requests.ControlException.invalid;
 
 import java.util.ArrayList;
@@ -120,7 +122,7 @@ public final class RouteRules {
       return List.of();
     }
     var shared = IngressRouter.sharedLabelsWithout(state, spec.name());
-    var read = RouteLabels.read(spec.labels(), shared);
+    var read = RouteLabels.read(OpenedPorts.planned(state, spec).withHold(Optional.empty()).routeLabels(), shared);
     var notes = new ArrayList<>(read.notes());
     if (read.routes().isEmpty() && !RouteLabels.read(ofContainers, shared).routes().isEmpty()) {
       notes.add("labels of containers make no routes: move them to deploy.labels, or use --label");

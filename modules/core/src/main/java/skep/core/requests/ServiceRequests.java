@@ -21,7 +21,7 @@ import skep.core.revisions.ReturnedSpecs;
 import skep.core.revisions.Revisions;
 import skep.core.store.Draft;
 import skep.core.upgrade.ClientAddressUpgrade;
-import skep.core.upgrade.OpenedDatabases;
+import skep.core.upgrade.OpenedPorts;
 import skep.core.volumes.FirstHomeDelay;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
@@ -80,7 +80,7 @@ final class ServiceRequests {
     RouteRules.check(draft.state(), service);
     CapacityCheck.requireTasks(draft.state(), service);
     checkData(service);
-    draft.put(OpenedDatabases.created(ClientAddressUpgrade.created(service)));
+    draft.put(OpenedPorts.created(draft.state(), ClientAddressUpgrade.created(service)));
     new ImageRules(draft, now).deployed(given);
     announceVolumes(id);
     return id;
@@ -145,9 +145,10 @@ final class ServiceRequests {
   }
 
   void changeService(Service service, ServiceSpec given, boolean isRollback) {
-    boolean isTemplateChanged =
+    var confined = OpenedPorts.changed(draft.state(), service, service.withSpec(given));
+ boolean isTemplateChanged =
         !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
-            || !service.withSpec(given).taskEndpoint().equals(service.taskEndpoint());
+            || !confined.taskEndpoint().equals(service.taskEndpoint());
     var before = draft.state();
     var previous =
         TrialRequests.previousSpec(before, service, given)
@@ -166,7 +167,7 @@ final class ServiceRequests {
             && !isRollback
             && service.rules().triesNewVersions()
             && given.taskTemplate().isEquivalent(service.spec().taskTemplate())
-            && Revisions.hasSameTasks(service.spec(), given)
+            && Revisions.hasSameTasks(service.spec(), given) && confined.containerPorts().equals(service.containerPorts())
             && (service.rollout().isUpdating()
                 || service.rollout().isPaused()
                 || TrialRequests.isJudged(before, service));
@@ -176,9 +177,8 @@ final class ServiceRequests {
             .withSpec(ServiceCluster.following(service, given))
             .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
-    var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
-    draft.put(
-        OpenedDatabases.changed(service, ClientAddressUpgrade.changed(before, service, next)));
+    var next = OpenedPorts.changed(before, service, isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed);
+    draft.put(ClientAddressUpgrade.changed(before, service, next));
     new TrialRequests(draft, now).changed(before, service, next, isRollback);
     new ImageRules(draft, now).deployed(given);
   }

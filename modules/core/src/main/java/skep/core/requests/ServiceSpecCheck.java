@@ -19,7 +19,7 @@ import skep.model.Constraint;
 import skep.model.ContainerHooks;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.HealthConfig;
-import skep.model.DatabasePorts;
+import skep.model.PrivatePorts;
 import skep.model.GenericResource;
 import skep.model.Limits;
 import skep.model.ModelJson;
@@ -97,7 +97,7 @@ final class ServiceSpecCheck {
     }
     SocketAccess.problem(spec.labels())
         .or(() -> ClientAddress.problem(spec))
-        .or(() -> DatabasePorts.problem(spec))
+        .or(() -> PrivatePorts.problem(spec))
         .or(() -> DiscoveryRole.problem(spec.labels()))
         .or(() -> SoftMemoryLimit.problem(spec.labels()))
         .or(() -> ErrorThreshold.problem(spec.labels()))

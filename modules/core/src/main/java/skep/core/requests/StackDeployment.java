@@ -1,5 +1,6 @@
 package skep.core.requests;
 
+import skep.core.upgrade.OpenedPorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -140,8 +141,11 @@ final class StackDeployment {
     prune(Config.KIND, request.configs().stream().map(FileSpec::name).toList());
     ProjectRequests.removeIdleSources(draft);
     request.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
-    var facts = new VolumeFacts(draft.state());
     request.services().stream()
+ .flatMap(spec -> find(Service.KIND, spec.name()).stream())
+ .forEach(service -> warnings.addAll(OpenedPorts.warnings(before, service)));
+var facts = new VolumeFacts(draft.state());
+ request.services().stream()
         .flatMap(spec -> VolumeWarnings.of(facts, spec).stream())
         .distinct()
         .forEach(warnings::add);

@@ -23,7 +23,7 @@ import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.table.VersionTasks;
 import skep.model.ClusterSpec.IngressConfig;
-import skep.model.DatabasePorts;
+import skep.model.PrivatePorts;
 import skep.model.IpRange;
 import skep.model.Maintenance;
 import skep.model.Middleware;
@@ -171,7 +171,7 @@ public final class IngressRouter {
     routedServices.sort(Comparator.comparing(Service::createdAt).thenComparing(Service::id));
     var routes = new TreeMap<Match, HttpRoute>();
     for (var service : routedServices) {
-      for (var spec : RouteLabels.read(service.reachedSpec().labels(), shared).routes()) {
+      for (var spec : RouteLabels.read(service.routeLabels(), shared).routes()) {
         var older = routes.get(spec.match());
         if (older == null || outranks(spec, older.spec())) {
           routes.put(spec.match(), httpRoute(state, service, spec, shared));
@@ -378,7 +378,7 @@ public final class IngressRouter {
         healthy.isEmpty()
             ? regularTasks.stream().filter(task -> staysRunning(state, task)).toList()
             : healthy;
-    return service.ports().stream()
+    return service.requestedPorts().stream()
         .filter(port -> !port.isHostMode() && port.publishedPort() != 0)
         .map(port -> route(state, service, port, tasks))
         .sorted((one, other) -> one.published().compareTo(other.published()))
@@ -409,13 +409,15 @@ public final class IngressRouter {
 
   private static RouteOptions options(Service service, PortConfig port) {
     var requested = port.ingress().orElse(IngressOptions.NONE);
+ var reached = service.withSpec(service.reachedSpec());
+ boolean isConfined = reached.confines(port);
     return new RouteOptions(
         requested.proxyProtocol().isPresent(),
         requested.clientAddress().isPresent(),
         requested.accelerate().isPresent(),
-        port.hostIps(),
-        DatabasePorts.isExposed(service.spec(), port),
-        service.leavesClosed(port));
+        reached.effective(port).hostIps(),
+        isConfined || PrivatePorts.isPrivate(reached.spec(), port, List.of()),
+        reached.leavesClosed(port), isConfined ? port.hostIps() : List.of());
   }
 
   /// Returns whether new connections may go to `task`: it is running, healthy, meant to keep

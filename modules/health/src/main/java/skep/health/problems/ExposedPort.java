@@ -1,5 +1,7 @@
 package skep.health.problems;
 
+import skep.model.Network;
+import skep.model.Service;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
@@ -11,12 +13,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.IngressPort;
 import skep.client.IngressPort.FirewallCover;
-import skep.model.DatabasePorts;
+import skep.model.PrivatePorts;
 import skep.model.PortConfig;
 import skep.model.ServiceSpec;
 
-/// A database's port that is published on all addresses, with the messages that `up`, `status` and
-/// `doctor` share.
+/// A private port that listens on all addresses, with the messages that `status` and `doctor` share.
 ///
 /// @param nodes the reports of the nodes that have a session; none before the port is deployed
 public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.OnNode> nodes) {
@@ -24,12 +25,13 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
 
   /// Returns the exposed ports of a service, except those that the host owner's firewall rules
   /// restrict on every node.
-  ///
-  /// @param published the swarm's ports
-  public static List<ExposedPort> of(ServiceSpec spec, List<IngressPort> published) {
-    return DatabasePorts.exposed(spec).stream()
-        .map(port -> new ExposedPort(spec, port, reports(spec, port, published)))
-        .filter(it -> !it.isRestricted())
+
+  public static List<ExposedPort> of(Service service, SwarmView swarm) {
+    var spec = service.spec();
+    var internal = swarm.objects().networks().values().stream().filter(it -> it.spec().isInternal());
+    return PrivatePorts.exposed(service, internal.map(Network::id).toList()).stream()
+        .map(port -> new ExposedPort(spec, port, reports(spec, port, swarm.ports())))
+.filter(it -> !it.isRestricted())
         .toList();
   }
 
@@ -44,12 +46,6 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
         .toList();
   }
 
-  /// Whether some node may serve the port to everybody.
-  public boolean mayBeOpen() {
-    return nodes.stream()
-        .anyMatch(it -> it.firewall().orElseThrow().compareTo(FirewallCover.CLOSED) < 0);
-  }
-
   private boolean isRestricted() {
     return !nodes.isEmpty()
         && nodes.stream().allMatch(it -> it.firewall().orElseThrow() == FirewallCover.RESTRICTED);
@@ -58,14 +54,14 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
   /// Returns `shop_db publishes PostgreSQL's port 5432 on all addresses`, followed by what the
   /// firewalls do with the port.
   public String text() {
-    return DatabasePorts.text(spec, port) + firewalls("it").map(text -> "; " + text).orElse("");
+    return PrivatePorts.text(spec, port) + firewalls().map(text -> "; " + text).orElse("");
   }
 
-  /// Describes what the nodes' firewalls do with the port, which the text calls `name`. The result
+  /// Describes what the nodes' firewalls do with the port. The result
   /// is empty for an ingress port on which no node has reported.
-  public Optional<String> firewalls(String name) {
+  private Optional<String> firewalls() {
     if (port.isHostMode()) {
-      return Optional.of("with mode: host, %s bypasses ufw and firewalld".formatted(name));
+      return Optional.of("with mode: host, it bypasses ufw and firewalld");
     }
     var byCover =
         nodes.stream()
@@ -76,17 +72,17 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
                     mapping(IngressPort.OnNode::node, toList())));
     return Optional.of(
             byCover.entrySet().stream()
-                .map(each -> words(each.getKey(), name) + " on " + listed(each.getValue()))
+                .map(each -> words(each.getKey()) + " on " + listed(each.getValue()))
                 .collect(joining(", and ")))
         .filter(text -> !text.isEmpty());
   }
 
-  private static String words(FirewallCover cover, String name) {
+  private static String words(FirewallCover cover) {
     return switch (cover) {
-      case OPEN -> "neither ufw nor firewalld protects " + name;
-      case UNKNOWN -> "skep does not know whether a firewall protects " + name;
-      case CLOSED -> "the firewall blocks " + name;
-      case RESTRICTED -> "your own rule restricts " + name;
+      case OPEN -> "neither ufw nor firewalld protects it";
+      case UNKNOWN -> "skep does not know whether a firewall protects it";
+      case CLOSED -> "the firewall blocks it";
+      case RESTRICTED -> "your own rule restricts it";
     };
   }
 
@@ -99,19 +95,10 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
 
   /// Explains how to make the port private, and how to declare it public.
   public String advice() {
-    var declared = new ArrayList<>(DatabasePorts.declared(spec));
-    declared.add(String.valueOf(port.targetPort()));
-    boolean isTcp = port.protocol().equals("tcp");
-    var forward = "`skep forward %s %d`".formatted(spec.name(), port.targetPort());
-    return "publish it as \"%s\"%s; if it is public on purpose, add %s=%s to deploy.labels"
-        .formatted(
-            loopback(),
-            isTcp ? " and connect with " + forward : "",
-            DatabasePorts.LABEL,
-            String.join(",", declared));
-  }
+    return PrivatePorts.advice(spec, port);
+}
 
-  /// Returns the command that publishes the port on the loopback address instead. The command needs
+/// Returns the command that publishes the port on the loopback address instead. The command needs
   /// no Compose file.
   public String command() {
     return "skep service update --publish-rm %s --publish-add %s %s"
@@ -119,16 +106,7 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
             port.isHostMode()
                 ? "mode=host,target=%d,protocol=%s".formatted(port.targetPort(), port.protocol())
                 : port.target(),
-            loopback(),
-            spec.name());
+            PrivatePorts.loopbackMapping(port), spec.name());
   }
 
-  /// Returns the port mapping for the loopback address, in the syntax of Compose files and
-  /// `--publish`.
-  private String loopback() {
-    return "127.0.0.1:%d:%s"
-        .formatted(
-            port.publishedPort() == 0 ? port.targetPort() : port.publishedPort(),
-            port.target().replace("/tcp", ""));
-  }
 }

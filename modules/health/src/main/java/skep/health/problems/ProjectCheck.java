@@ -384,9 +384,18 @@ public final class ProjectCheck {
   }
 
   private void ports(Service service) {
-    for (var port : ExposedPort.of(service.spec(), swarm.ports())) {
+    for (var port : ExposedPort.of(service, swarm)) {
       var text = "%s. In the project's file, %s".formatted(port.text(), port.advice());
       sheet.add(StatusTopic.PORTS, service.name(), GAP, text, port.command());
+    }
+    // While a service publishes port 80 or 443, that service reads the labels.
+    if (swarm.ports().stream().noneMatch(it -> it.publishedPort() == 80 || it.publishedPort() == 443)) {
+      for (var label : service.openedEntryPoints()) {
+        var text =
+            "%s serves a router to everybody, although %s may be private. In the project's file, remove the router; if it is public on purpose, add the entry point web"
+                .formatted(service.name(), label);
+        sheet.add(StatusTopic.PORTS, service.name(), GAP, text, "skep route ls");
+      }
     }
   }
 

@@ -39,7 +39,6 @@ import skep.project.restore.EmptyStart;
 import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreInputs;
 import skep.project.restore.ProjectRestore.RestoreOptions;
-import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.FileFaults;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackBasis;
@@ -157,9 +156,6 @@ final class UpPlanner {
                 context, facts.here(), options.isDry(), options.site(), target.given().name())
             .decide(app, deployed);
     site.requireWhole(leftOutServices());
-    var specs = SpecJson.read(app.specs()).values();
-    DatabaseWarnings.before(
-        context, specs.stream().filter(spec -> !adjusted.withholds(spec.name())).toList());
     boolean isOneOff = options.overrides().oneOff().isPresent();
     boolean hasWarned = checkOverride(target.given());
     this.origin =

@@ -16,7 +16,6 @@ import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.image.RegistryImages;
 import skep.project.image.RunningDigests;
-import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
 import skep.protocol.StackDocument.StackChanges;
@@ -58,7 +57,7 @@ public record VariableUpdate(
     }
     var plan = new VariablePlan(project, set, removed);
     var specs = pinned(context, plan);
-    DatabaseWarnings.before(context, SpecJson.read(specs).values());
+    
     var write =
         new StackWrite(specs)
             .with(plan.change())

@@ -1,5 +1,7 @@
 package skep.core.upgrade;
 
+import skep.model.Feature;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,15 +22,15 @@ import skep.core.routing.IngressRouter;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.ingress.table.IngressTable.PublishedPort;
-import skep.model.DatabasePorts;
+import skep.model.PrivatePorts;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 
-/// Changes a service by requests, and checks which ports the nodes open in their firewalls.
-class OpenedDatabasesTest {
+/// Changes a service by requests, and checks where its ports listen, which of them the nodes open in their firewalls, and which routes serve.
+class OpenedPortsTest {
   private static final PortConfig POSTGRES = PortConfig.of("tcp", 5432, 15432, "ingress");
   private static final PortConfig LOOPBACK = POSTGRES.withHostIps(List.of("127.0.0.1"));
   private static final PortConfig REDIS = PortConfig.of("tcp", 6379, 6379, "ingress");
@@ -48,7 +50,10 @@ class OpenedDatabasesTest {
     "tcp, 3306, 3306, 0.0.0.0, false",
     "tcp, 27017, 27017, ::, false",
     "udp, 11211, 11211, , false",
-    "tcp, 80, 5432, , true",
+    "tcp, 9229, 9229, , false",
+"tcp, 2375, 2375, , false",
+"tcp, 5678, 5678, , true",
+"tcp, 80, 5432, , true",
     "tcp, 25, 25, , true",
     "udp, 53, 53, , true",
     "tcp, 22, 2222, , true",
@@ -62,7 +67,10 @@ class OpenedDatabasesTest {
 
     assertThat(IngressRouter.table(world.state(), 1).routes()).hasSize(1);
     assertThat(opened()).hasSize(isOpened ? 1 : 0);
-    assertThat(db().openedDatabasePorts().isPresent()).isEqualTo(!isOpened);
+    assertThat(listening()).hasSize(isOpened ? 1 : 0);
+ assertThat(db().ports().getFirst().isLoopback()).isEqualTo(!isOpened);
+ assertThat(db().spec().endpointSpec().ports()).noneMatch(PortConfig::isLoopback);
+ assertThat(db().feature()).isEqualTo(isOpened ? Feature.NONE : Feature.CONFINEMENT);
   }
 
   @Test
@@ -87,8 +95,92 @@ class OpenedDatabasesTest {
     change(spec -> spec.withTaskTemplate(spec.taskTemplate().withImage("db:2")));
     change(_ -> spec(POSTGRES, REDIS));
     change(spec -> spec.withTaskTemplate(spec.taskTemplate().withImage("db:3")));
-
     assertThat(opened()).containsExactly(15432);
+    assertThat(listening()).containsExactly(15432);
+  }
+
+  @Test
+  void ports_of_0_10_keep_their_addresses_and_their_state_in_the_firewall() {
+    var debugger = PortConfig.of("tcp", 9229, 9229, "ingress");
+    world.service(spec(POSTGRES, debugger)).run();
+    world.put(db().withOpenedDatabasePorts(Optional.of(List.of())));
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(listening()).containsExactly(9229, 15432);
+      assertThat(opened()).containsExactly(9229);
+      change(_ -> spec(POSTGRES, debugger, REDIS));
+    }
+  }
+
+  @Test
+  void a_manager_of_0_10_can_store_a_service_that_has_nothing_new_to_confine() {
+    world.service(spec(POSTGRES)).run();
+    change(spec -> spec.withTaskTemplate(spec.taskTemplate().withImage("db:2")));
+    assertThat(db().feature()).isEqualTo(Feature.NONE);
+  }
+
+  @Test
+  void a_port_in_host_mode_is_bound_to_loopback_until_the_label_replaces_its_task() {
+    create(REDIS.withPublishMode("host"));
+    var task = world.state().tasks().values().iterator().next();
+    assertThat(task.endpoint().ports()).allMatch(PortConfig::isLoopback);
+
+    label("6379");
+
+    assertThat(db().isOutdated(task, world.state()::node)).isTrue();
+    assertThat(db().taskEndpoint().ports()).noneMatch(PortConfig::isLoopback);
+  }
+
+  @Test
+  void an_earlier_port_in_host_mode_keeps_its_task_and_a_change_to_that_mode_is_confined() {
+    var onHost = REDIS.withPublishMode("host");
+    world.service(spec(onHost, POSTGRES)).run();
+    var task = world.state().tasks().values().iterator().next();
+
+    change(_ -> spec(onHost, POSTGRES, POSTGRES.withTargetPort(3306).withPublishedPort(3306)));
+    assertThat(db().confinement()).isPresent();
+    assertThat(db().confines(onHost)).isFalse();
+    change(_ -> spec(onHost, POSTGRES));
+    assertThat(db().isOutdated(task, world.state()::node)).isFalse();
+
+    change(_ -> spec(onHost, POSTGRES.withPublishMode("host")));
+    assertThat(db().ports()).extracting(PortConfig::isLoopback).containsExactly(false, true);
+  }
+
+  @Test
+  void an_earlier_router_on_a_private_entry_point_serves_on_and_a_new_one_is_closed() {
+    world.service(routed("old")).run();
+    assertThat(served()).containsExactly("old.test");
+
+    change(_ -> routed("old", "new"));
+    change(spec -> spec.withTaskTemplate(spec.taskTemplate().withImage("db:2")));
+    assertThat(served()).containsExactly("old.test");
+
+    change(_ -> routed("new"));
+    change(_ -> routed("old", "new"));
+    assertThat(served()).isEmpty();
+  }
+
+  private static ServiceSpec routed(String... routers) {
+    var labels = new TreeMap<>(Map.of("traefik.http.services.s.loadbalancer.server.port", "80"));
+    for (var name : routers) {
+      labels.put("traefik.http.routers.%s.rule".formatted(name), "Host(`%s.test`)".formatted(name));
+      labels.put("traefik.http.routers.%s.entryPoints".formatted(name), "vpn");
+    }
+    return spec().withLabels(labels);
+  }
+
+  private List<String> served() {
+    return IngressRouter.httpRoutes(world.state()).stream()
+        .filter(route -> route.spec().closed().isEmpty())
+        .map(route -> route.match().host())
+        .toList();
+  }
+
+  private List<Integer> listening() {
+    return FirewallState.listening(IngressRouter.table(world.state(), 1), List.of()).stream()
+        .map(PublishedPort::port)
+        .toList();
   }
 
   @Test
@@ -136,7 +228,7 @@ class OpenedDatabasesTest {
   }
 
   private void label(String value) {
-    change(spec -> spec.withLabels(new TreeMap<>(Map.of(DatabasePorts.LABEL, value))));
+    change(spec -> spec.withLabels(new TreeMap<>(Map.of(PrivatePorts.LABEL, value))));
   }
 
   private void change(UnaryOperator<ServiceSpec> change) {
