@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,14 +14,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A database does not answer from outside unless it is declared, or 0.9.0 has deployed it. The hosts
-/// have ufw, and this machine connects to their public addresses.
+/// A database does not answer from outside unless it is declared, or 0.9.0 has deployed it. The
+/// hosts have ufw, and this machine connects to their public addresses.
 @Tag("slow")
 final class DatabasePortsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int EARLIER = 6379;
   private static final int NEW = 16379;
- private static final String PING = "bash -c 'exec 3<>/dev/tcp/127.0.0.1/%d; echo PING >&3; read -t 20 -n 1 <&3'";
+  private static final String PING =
+      "bash -c 'exec 3<>/dev/tcp/127.0.0.1/%d; echo PING >&3; read -t 20 -n 1 <&3'";
 
   @AutoClose private BareHosts hosts;
 
@@ -48,14 +48,13 @@ final class DatabasePortsTest {
     skep("bootstrap apply --yes").ok();
     skep("bootstrap add --yes --role worker ubuntu@" + hosts.host(2).publicAddress()).ok();
     skep(up("old", EARLIER, "changed=1")).ok();
-await("the earlier port is open", () -> all.stream().allMatch(it -> isOpen(it, EARLIER)));
+    await("the earlier port is open", () -> all.stream().allMatch(it -> isOpen(it, EARLIER)));
     await(
         "status knows",
         () ->
             status("old")
                 .contains("neither ufw nor firewalld protects it on docker-node01, docker-node02"));
-
-    }
+  }
 
   @Test
   void a_new_port_listens_on_loopback_until_a_label_or_the_owners_rule_declares_it() {
@@ -63,11 +62,15 @@ await("the earlier port is open", () -> all.stream().allMatch(it -> isOpen(it, E
     var one = hosts.host(1);
     var two = hosts.host(2);
     all.forEach(host -> sh(host, "ufw allow 22/tcp"));
-    skep("bootstrap apply --yes --open-firewall ubuntu@%s ubuntu@%s".formatted(one.publicAddress(), two.publicAddress())).ok();
+    skep("bootstrap apply --yes --open-firewall ubuntu@%s ubuntu@%s"
+            .formatted(one.publicAddress(), two.publicAddress()))
+        .ok();
 
     var first = skep(up("shop", NEW, ""));
     first.ok();
-    assertThat(first.stderr()).contains("loopback address only", "skep.public-ports=6379").doesNotContain("ufw allow");
+    assertThat(first.stderr())
+        .contains("loopback address only", "skep.public-ports=6379")
+        .doesNotContain("ufw allow");
     assertThat(all).noneMatch(host -> isOpen(host, NEW));
     all.forEach(host -> sh(host, PING.formatted(NEW)));
     assertThat(status("shop")).doesNotContain("ports gap", "failing");
@@ -88,14 +91,16 @@ await("the earlier port is open", () -> all.stream().allMatch(it -> isOpen(it, E
     assertThat(isOpen(two, NEW)).isFalse();
 
     var onHosts = "mode=host,target=6379,published=" + EARLIER;
-    skep("service create --name cache --mode global -p %s %s".formatted(onHosts, hosts.lab().image("redis"))).ok();
+    skep("service create --name cache --mode global -p %s %s"
+            .formatted(onHosts, hosts.lab().image("redis")))
+        .ok();
     assertThat(all).noneMatch(host -> isOpen(host, EARLIER));
     all.forEach(host -> sh(host, PING.formatted(EARLIER)));
     skep("service update --label-add skep.public-ports=6379 cache").ok();
     assertThat(all).allMatch(host -> isOpen(host, EARLIER));
   }
 
-private String up(String name, int port, String label) {
+  private String up(String name, int port, String label) {
     var text =
         """
         name: %s

@@ -86,6 +86,7 @@ final class RebootTest {
         db:
           image: POSTGRES
           ports: ["5432:5432"]
+          labels: {skep.public-ports: "5432"}
           volumes: ["data:/var/lib/postgresql/data"]
       volumes: {data: {}}
       """;

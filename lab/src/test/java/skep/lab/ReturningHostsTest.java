@@ -149,7 +149,7 @@ final class ReturningHostsTest {
     swarm
         .sh(
             host,
-            "skep service create -d --name %s --restart-delay 1s --mount src=%s,dst=%s -p %d:5432 %s"
+            "skep service create -d --name %s --restart-delay 1s --mount src=%s,dst=%s -p %d:5432 --label skep.public-ports=5432 %s"
                 .formatted(name, volume, PostgresService.DATA, port, skep.image("postgres")))
         .ok();
   }

@@ -15,7 +15,9 @@ final class VolumeMoveTest {
 
   @Test
   void a_move_loses_no_row_and_a_promoted_copy_has_those_from_before_its_instant() {
-    var postgres = PostgresService.create(swarm, "-p 5432:5432 --constraint node.role==worker");
+    var postgres =
+        PostgresService.create(
+            swarm, "-p 5432:5432 --label skep.public-ports=5432 --constraint node.role==worker");
     var sqlite = SqliteService.create(swarm, "--mount=src=pgdata,dst=/pg,readonly,volume-nocopy");
     postgres.initPgbench();
     try (var client = new RowWriter(skep.host(1))) {

@@ -265,19 +265,32 @@ public record IngressTable(
       @Json.Property("HostIPs") List<String> hostIps,
       @Json.Property("Database") boolean isDatabase,
       @Json.Property("LeftClosed") boolean isLeftClosed,
- @Json.Property("RequestedIPs") List<String> requestedIps) {
+      @Json.Property("RequestedIPs") List<String> requestedIps) {
 
     public static final RouteOptions NONE =
         new RouteOptions(false, false, false, List.of(), false, false);
 
     public RouteOptions {
       hostIps = Fields.list(hostIps);
- requestedIps = Fields.list(requestedIps);
+      requestedIps = Fields.list(requestedIps);
     }
 
     /// For a port that is not confined.
-    public RouteOptions(boolean isProxyProtocol, boolean isClientAddressKept, boolean isAccelerated, List<String> hostIps, boolean isDatabase, boolean isLeftClosed) {
-      this(isProxyProtocol, isClientAddressKept, isAccelerated, hostIps, isDatabase, isLeftClosed, List.of());
+    public RouteOptions(
+        boolean isProxyProtocol,
+        boolean isClientAddressKept,
+        boolean isAccelerated,
+        List<String> hostIps,
+        boolean isDatabase,
+        boolean isLeftClosed) {
+      this(
+          isProxyProtocol,
+          isClientAddressKept,
+          isAccelerated,
+          hostIps,
+          isDatabase,
+          isLeftClosed,
+          List.of());
     }
 
     /// Whether the port is on the loopback address only because it is private.
@@ -287,7 +300,13 @@ public record IngressTable(
 
     /// Returns these options with the addresses that the service asks for.
     public RouteOptions asRequested() {
-      return new RouteOptions(isProxyProtocol, isClientAddressKept, isAccelerated, requestedIps, isDatabase, isLeftClosed);
+      return new RouteOptions(
+          isProxyProtocol,
+          isClientAddressKept,
+          isAccelerated,
+          requestedIps,
+          isDatabase,
+          isLeftClosed);
     }
   }
 

@@ -126,9 +126,10 @@ public record PortConfig(
   /// This port with the loopback address in place of all addresses.
   PortConfig onLoopback() {
     return withHostIps(
-        (hostIps.isEmpty() ? List.of(ANY_IPV4) : hostIps).stream()
-            .map(ip -> ip.equals(ANY_IPV4) ? "127.0.0.1" : ip.equals(ANY_IPV6) ? "::1" : ip)
-            .toList());
+        (hostIps.isEmpty() ? List.of(ANY_IPV4) : hostIps)
+            .stream()
+                .map(ip -> ip.equals(ANY_IPV4) ? "127.0.0.1" : ip.equals(ANY_IPV6) ? "::1" : ip)
+                .toList());
   }
 
   /// Whether the port is open on all addresses of exactly one family.

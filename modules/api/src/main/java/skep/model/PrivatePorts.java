@@ -32,8 +32,12 @@ public final class PrivatePorts {
   /// Debuggers and Docker's API. Earlier versions opened these in firewalls, and kept no record.
   private static final List<String> CONTROLS =
       List.of(
-          "2345/tcp Delve", "2375/tcp Docker", "2376/tcp Docker", "5005/tcp the Java debugger",
-          "5858/tcp the Node.js debugger", "9229/tcp the Node.js debugger");
+          "2345/tcp Delve",
+          "2375/tcp Docker",
+          "2376/tcp Docker",
+          "5005/tcp the Java debugger",
+          "5858/tcp the Node.js debugger",
+          "9229/tcp the Node.js debugger");
 
   private PrivatePorts() {}
 
@@ -78,7 +82,8 @@ public final class PrivatePorts {
   /// Describes one of the [#exposed] ports: `shop_db publishes PostgreSQL's port 5432 on all
   /// addresses`.
   public static String text(ServiceSpec spec, PortConfig port) {
-    return "%s publishes %s on all addresses%s".formatted(spec.name(), name(port), cause(port, "although"));
+    return "%s publishes %s on all addresses%s"
+        .formatted(spec.name(), name(port), cause(port, "although"));
   }
 
   private static String name(PortConfig port) {
@@ -91,7 +96,9 @@ public final class PrivatePorts {
   }
 
   private static String cause(PortConfig port, String conjunction) {
-    return program(port).isPresent() ? "" : ", %s it has only internal networks".formatted(conjunction);
+    return program(port).isPresent()
+        ? ""
+        : ", %s it has only internal networks".formatted(conjunction);
   }
 
   /// Returns a line for each private port of `service` that says where the port listens, and how to
@@ -101,11 +108,16 @@ public final class PrivatePorts {
     var notes = new ArrayList<String>();
     for (var port : spec.endpointSpec().ports()) {
       if (service.confines(port)) {
-        var forward = "reach it with `skep forward %s %d`, or ".formatted(spec.name(), port.targetPort());
+        var forward =
+            "reach it with `skep forward %s %d`, or ".formatted(spec.name(), port.targetPort());
         notes.add(
             "%s publishes %s on the nodes' loopback address only%s; %sopen it to everybody with the label %s"
-                .formatted(spec.name(), name(port), cause(port, "because"),
-                    port.protocol().equals("tcp") ? forward : "", declaring(spec, port)));
+                .formatted(
+                    spec.name(),
+                    name(port),
+                    cause(port, "because"),
+                    port.protocol().equals("tcp") ? forward : "",
+                    declaring(spec, port)));
       } else if (isPrivate(spec, port, List.of())) {
         notes.add(text(spec, port) + "; " + advice(spec, port));
       }
@@ -115,9 +127,13 @@ public final class PrivatePorts {
 
   /// Explains how to make an [#exposed] port private, and how to declare it public.
   public static String advice(ServiceSpec spec, PortConfig port) {
-    var forward = " and connect with `skep forward %s %d`".formatted(spec.name(), port.targetPort());
+    var forward =
+        " and connect with `skep forward %s %d`".formatted(spec.name(), port.targetPort());
     return "publish it as \"%s\"%s; if it is public on purpose, add %s to deploy.labels"
-        .formatted(loopbackMapping(port), port.protocol().equals("tcp") ? forward : "", declaring(spec, port));
+        .formatted(
+            loopbackMapping(port),
+            port.protocol().equals("tcp") ? forward : "",
+            declaring(spec, port));
   }
 
   /// Returns the port mapping for the loopback address, in the syntax of Compose files and

@@ -78,7 +78,8 @@ public final class RouteLabels {
       return labels;
     }
     var changed = new TreeMap<>(labels);
-    changed.replaceAll((name, value) -> opened.contains(name + "=" + value) ? value + ",web" : value);
+    changed.replaceAll(
+        (name, value) -> opened.contains(name + "=" + value) ? value + ",web" : value);
     return changed;
   }
 

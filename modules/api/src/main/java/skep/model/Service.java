@@ -59,7 +59,7 @@ public record Service(
     @Json.Property("SkepConfinedAuthServers") List<String> confinedAuthServers,
     @Json.Property("SkepReplacedImages") SortedMap<String, String> replacedImages,
     @Json.Property("SkepOpenedDatabasePorts") Optional<List<String>> openedDatabasePorts,
- @Json.Property("SkepConfinement") Optional<Confinement> confinement)
+    @Json.Property("SkepConfinement") Optional<Confinement> confinement)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -90,7 +90,7 @@ public record Service(
     confinedAuthServers = Fields.list(confinedAuthServers);
     replacedImages = Fields.map(replacedImages);
     openedDatabasePorts = Fields.option(openedDatabasePorts).map(List::copyOf);
- confinement = Fields.option(confinement);
+    confinement = Fields.option(confinement);
   }
 
   /// A new service, before any reconciler has seen it.
@@ -153,8 +153,9 @@ public record Service(
 
   /// Whether `port` is a private port that skep does not open in the nodes' firewalls.
   public boolean leavesClosed(PortConfig port) {
-    return confines(port) || (PrivatePorts.isDatabase(spec, port)
-        && openedDatabasePorts.filter(opened -> !opened.contains(port.target())).isPresent());
+    return confines(port)
+        || (PrivatePorts.isDatabase(spec, port)
+            && openedDatabasePorts.filter(opened -> !opened.contains(port.target())).isPresent());
   }
 
   /// The [RouteLabels#privateEntryPoints] whose routers serve everybody, because an earlier version
@@ -205,7 +206,9 @@ public record Service(
 
   /// The [#requestedPorts] with the addresses on which they listen.
   public List<PortConfig> ports() {
-    return confinement.isEmpty() ? requestedPorts() : requestedPorts().stream().map(this::effective).toList();
+    return confinement.isEmpty()
+        ? requestedPorts()
+        : requestedPorts().stream().map(this::effective).toList();
   }
 
   /// The ports that the allocator chose, or those of the spec until it has run.
@@ -226,7 +229,7 @@ public record Service(
   /// latter have no published number.
   public EndpointSpec taskEndpoint() {
     var ports = new ArrayList<>(spec.endpointSpec().ports());
- ports.replaceAll(port -> port.isHostMode() ? effective(port) : port);
+    ports.replaceAll(port -> port.isHostMode() ? effective(port) : port);
     for (var route : RouteLabels.read(spec.labels(), Fields.map(null)).routes()) {
       var wanted = PortConfig.of("tcp", route.targetPort(), 0, "ingress");
       boolean isThere =

@@ -173,7 +173,7 @@ final class TraefikLabels {
     if (redirectsAll(prefix)) {
       return;
     }
-    
+
     middlewares.beginRouter();
     var known = Optional.<RouteSpec>empty();
     try {
@@ -386,7 +386,8 @@ final class TraefikLabels {
       var segment = new TraefikLabels(merged, shared);
       segment.frontend();
       segment.routes.join(_ -> false).forEach(routes::add);
-      segment.notes.forEach(note -> notes.add(note.replace("set " + PREFIX + "frontend.", "set " + prefix + "frontend.")));
+      segment.notes.forEach(note ->
+          notes.add(note.replace("set " + PREFIX + "frontend.", "set " + prefix + "frontend.")));
       unserved.addAll(segment.unserved);
     }
   }
@@ -408,7 +409,7 @@ final class TraefikLabels {
               .withIsPlainToo(entryPoints.isEmpty() && !isRedirected)
               .withPriority(priority(FRONTEND))
               .withCookie(cookie("traefik.backend.loadbalancer.stickiness"));
-      
+
       var protocol = label("traefik.protocol");
       draft = draft.withIsTaskHttp2(!protocol.matches("(ws)?") && RouteLabels.isHttp2(protocol));
       var options = new TreeMap<>(RouteLabels.beginningWith(FRONTEND, labels));
@@ -419,7 +420,7 @@ final class TraefikLabels {
       }
       known = Optional.of(draft);
       draft = closedIfPrivate(draft, FRONTEND, draft.wantsTls());
- frontendRule(draft.withTargetPort(portOf("traefik.port")), rule);
+      frontendRule(draft.withTargetPort(portOf("traefik.port")), rule);
     } catch (IllegalArgumentException e) {
       notes.add(FRONTEND + "rule is not served: " + e.getMessage());
       notServed(rule, known);

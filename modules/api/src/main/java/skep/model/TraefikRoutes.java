@@ -44,10 +44,10 @@ final class TraefikRoutes {
   }
 
   void addPrivate(RouteSpec route) {
- privates.add(route);
- }
+    privates.add(route);
+  }
 
- void addRedirect(RouteSpec route) {
+  void addRedirect(RouteSpec route) {
     redirects.add(route);
   }
 
@@ -61,7 +61,7 @@ final class TraefikRoutes {
   ///   does not lead to the task
   List<RouteSpec> join(Predicate<Match> isInternal) {
     privates.forEach(it -> (it.wantsTls() ? secure : plain).putIfAbsent(it.match(), it));
- routes.putAll(plain);
+    routes.putAll(plain);
     secure.values().forEach(this::putSecure);
     var targets = routes.values().stream().filter(RouteSpec::wantsTls).toList();
     for (var redirect : redirects) {

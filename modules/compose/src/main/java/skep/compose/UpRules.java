@@ -24,10 +24,8 @@ import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
 import skep.model.ClusterInfo;
 import skep.model.ComposeLabels;
-import skep.model.PortConfig;
 import skep.model.RouteLabels;
 import skep.spec.ErrorThreshold;
-import skep.spec.PortSpec;
 import skep.spec.StartTimeout;
 
 /// Rewrites a merged file so that the converter of stacks gives it the meaning that it has under

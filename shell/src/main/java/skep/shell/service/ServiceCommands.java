@@ -234,16 +234,16 @@ public final class ServiceCommands {
   }
 
   /// Warns of each port that will be open on more addresses than its flag names.
- private static void warnOfWidened(CommandContext context, List<String> published) {
-var ports =
+  private static void warnOfWidened(CommandContext context, List<String> published) {
+    var ports =
         published.stream()
             .filter(text -> !RouteFlag.isRoute(text))
             .flatMap(text -> PortSpec.parse(text).stream())
             .toList();
     PortSpec.widened(ports).forEach(warning -> context.warn("warning: " + warning));
-    }
+  }
 
-/// Networks of a service by their names, as people add and remove them; the spec has their ids.
+  /// Networks of a service by their names, as people add and remove them; the spec has their ids.
   private record ServiceNetworks(CommandContext context) {
     Value named(Value spec, Arguments arguments) {
       if (!arguments.has("--network-add") && !arguments.has("--network-rm")) {

@@ -1,6 +1,5 @@
 package skep.shell.stack;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import skep.common.Exit;
@@ -10,7 +9,6 @@ import skep.health.DifferenceText;
 import skep.model.Service;
 import skep.project.files.BindWarnings;
 import skep.project.image.ImagePins.Resolve;
-import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.StackUpdate;
 import skep.protocol.StackDocument.StackChange;

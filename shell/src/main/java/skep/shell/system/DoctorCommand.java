@@ -1,6 +1,5 @@
 package skep.shell.system;
 
-import skep.health.problems.ExposedPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -41,13 +40,13 @@ import skep.common.VersionCheck;
 import skep.common.watch.SwarmViews;
 import skep.health.NetworkWarnings;
 import skep.health.ServiceHealth;
+import skep.health.problems.ExposedPort;
 import skep.health.problems.ProblemList;
 import skep.health.problems.SwarmReports;
 import skep.health.problems.SwarmView;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.Service;
 import skep.model.TunnelUse;
 import skep.project.env.DeployRights;
 import skep.protocol.ProbeReport;
@@ -309,7 +308,8 @@ final class DoctorCommand {
     var tasks = List.copyOf(swarm.objects().tasks().values());
     return Stream.of(
             SwarmFindings.of(swarm.problemList(swarm.asOf())),
-            stored.stream().flatMap(service -> ExposedPort.of(service, swarm).stream())
+            stored.stream()
+                .flatMap(service -> ExposedPort.of(service, swarm).stream())
                 .map(port -> Finding.note(DoctorCheck.INGRESS, port.text(), port.advice())),
             ClientAddressWarnings.ofGateways(stored, tasks).stream()
                 .map(warning -> Finding.note(DoctorCheck.CLIENTS, warning.text(), warning.fix())))

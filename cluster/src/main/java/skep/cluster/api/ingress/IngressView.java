@@ -114,11 +114,11 @@ public record IngressView(ClusterState state, IngressFacts facts) {
   /// Returns the firewall state of a port for which the node reports no fault. Such a port is open
   /// to everybody, unless it is confined or the node has not received it yet.
   private FirewallCover cover(NodeFacts node, PortRoute route) {
- if (route.options().isConfined()) {
- return FirewallCover.CLOSED;
- }
- var port = route.published();
-boolean hasPort = node.version() >= facts.version() || counters(node, port).isPresent();
+    if (route.options().isConfined()) {
+      return FirewallCover.CLOSED;
+    }
+    var port = route.published();
+    boolean hasPort = node.version() >= facts.version() || counters(node, port).isPresent();
     return hasPort ? FirewallCover.OPEN : FirewallCover.UNKNOWN;
   }
 

@@ -1,6 +1,5 @@
 package skep.cluster.api.services;
 
-import skep.core.upgrade.OpenedPorts;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,13 +27,13 @@ import skep.core.requests.RouteRules;
 import skep.core.revisions.BadReleases;
 import skep.core.revisions.ReturnedSpecs;
 import skep.core.store.ClusterState;
+import skep.core.upgrade.OpenedPorts;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
 import skep.health.ServiceHealth;
 import skep.health.TaskHealth;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.PullOptions;
-import skep.model.PrivatePorts;
 import skep.model.Deployment;
 import skep.model.Service;
 import skep.model.Service.JobStatus;
@@ -67,8 +66,8 @@ public final class ServiceEndpoints {
     var spec = given.name().isEmpty() ? given.withName(RandomName.next(RANDOM)) : given;
     var request = new ControlRequest.CreateService(spec);
     var state = writes.manager().state();
-var warnings = new ArrayList<>(RouteRules.warnings(state, spec));
-warnings.addAll(OpenedPorts.warnings(state, OpenedPorts.planned(state, spec)));
+    var warnings = new ArrayList<>(RouteRules.warnings(state, spec));
+    warnings.addAll(OpenedPorts.warnings(state, OpenedPorts.planned(state, spec)));
     writes.manager().state().socketAccess().warning(spec).ifPresent(warnings::add);
     var service = Service.created("new", writes.manager().asOf(), spec, ClusterObject.Version.NONE);
     return withDataWarnings(writes, call, service, warnings)
@@ -112,9 +111,9 @@ warnings.addAll(OpenedPorts.warnings(state, OpenedPorts.planned(state, spec)));
             ? Rollbacks.previous(state, service, call.id(), warnings)
             : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
     warnings.addAll(RouteRules.warnings(state, spec));
-warnings.addAll(OpenedPorts.warnings(state, OpenedPorts.planned(state, spec)));
+    warnings.addAll(OpenedPorts.warnings(state, OpenedPorts.planned(state, spec)));
     if (isRollback) {
-      
+
       ReturnedSpecs.warnings(state, spec, service.spec()).forEach(warnings::add);
       BadReleases.leaving(state, List.of(service)).ifPresent(warnings::add);
     } else {

@@ -37,7 +37,7 @@ public final class HostFirewall implements AutoCloseable {
   private volatile Optional<List<PublishedPort>> published = Optional.empty();
   private volatile List<String> nodes = List.of();
   private volatile Runnable onChange = () -> {};
-private volatile boolean hasLeft;
+  private volatile boolean hasLeft;
   private volatile boolean isClosed;
 
   private record Member(int swarmPort, int raftPort, BooleanSupplier isManager) {}
@@ -130,13 +130,13 @@ private volatile boolean hasLeft;
       }
     }
     var before = state;
-boolean isFiltering = rules.isPresent() || !error.isEmpty();
+    boolean isFiltering = rules.isPresent() || !error.isEmpty();
     state =
         isFiltering ? new FirewallState(true, rules, isManaged, ports, error) : FirewallState.NONE;
     if (!state.equals(before)) {
-onChange.run();
-}
-if (isManaged && (isInformed || !error.isEmpty())) {
+      onChange.run();
+    }
+    if (isManaged && (isInformed || !error.isEmpty())) {
       host.report(error.isEmpty() ? "ok" : error);
     }
   }

@@ -102,7 +102,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
     this.proxyLog = process.map(it -> new RemoteRequestLog(it, kept.orElseThrow()));
     this.firewall = process.map(_ -> HostFirewall.start(loop::fail));
- firewall.ifPresent(host -> host.onChange(() -> loop.execute(this::followFirewall)));
+    firewall.ifPresent(host -> host.onChange(() -> loop.execute(this::followFirewall)));
   }
 
   /// @param process empty on other systems than Linux
@@ -375,7 +375,9 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     }
     var serving = path.orElseGet(this::begin);
     path = Optional.of(serving);
-    return serving.apply(servedFirewall.served(table)).problems().stream().map(IngressRuntime::fault).toList();
+    return serving.apply(servedFirewall.served(table)).problems().stream()
+        .map(IngressRuntime::fault)
+        .toList();
   }
 
   /// Rules and proxies of an earlier daemon would still take connections to ports that nobody

@@ -115,7 +115,39 @@ class HostFirewallTest {
     assertThat(firewall.state().faults(table, List.of(lesser)))
         .containsExactly(
             new PortFault(
-                WEB, PortFault.DATABASE_CLOSED, "ufw blocks 8080/tcp, which is a database's port"));
+                WEB, PortFault.DATABASE_CLOSED, "ufw blocks 8080/tcp, which is a private port"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', '', true",
+    "allow tcp 8080 0.0.0.0/0 any 203.0.113.0/24 in, '', false",
+    "allow tcp 8080 0.0.0.0/0 any 203.0.113.0/24 in, unreadable, true",
+    "allow any any 0.0.0.0/0 any 203.0.113.0/24 in, '', true",
+    "allow tcp 8080 0.0.0.0/0 any 0.0.0.0/0 in, '', true",
+    "deny tcp 8080 0.0.0.0/0 any 0.0.0.0/0 in, '', true"
+  })
+  void a_confined_port_leaves_loopback_only_for_the_owners_clients(
+      String rule, String error, boolean isLoopback) {
+    var options =
+        new RouteOptions(false, false, false, List.of("127.0.0.1"), true, true, List.of("0.0.0.0"));
+    var table =
+        TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "db", 5432, options, List.of(), 0)));
+    var state =
+        new FirewallState(
+            true,
+            Optional.of(Ufw.parse(rule.isEmpty() ? "" : "### tuple ### " + rule, "", "eth0")),
+            true,
+            List.of(),
+            error);
+
+    var served = state.served(table);
+
+    assertThat(served.routes().getFirst().options().hostIps())
+        .containsExactly(isLoopback ? "127.0.0.1" : "0.0.0.0");
+    assertThat(FirewallState.toOpen(served, List.of())).isEmpty();
+    assertThat(FirewallState.NONE.served(table)).isEqualTo(table);
+    assertThat(FirewallState.UNREAD.served(table)).isEqualTo(table);
   }
 
   @Test

@@ -62,7 +62,10 @@ public record FirewallState(
   public IngressTable served(IngressTable table) {
     return table.withRoutes(
         table.routes().stream()
-            .map(it -> it.options().isConfined() && isRestricted(it.published()) ? it.withOptions(it.options().asRequested()) : it)
+            .map(it ->
+                it.options().isConfined() && isRestricted(it.published())
+                    ? it.withOptions(it.options().asRequested())
+                    : it)
             .toList());
   }
 

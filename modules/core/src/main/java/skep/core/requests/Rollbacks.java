@@ -1,6 +1,5 @@
 package skep.core.requests;
 
-import skep.core.upgrade.OpenedPorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,7 @@ import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
-import skep.model.PrivatePorts;
+import skep.core.upgrade.OpenedPorts;
 import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;

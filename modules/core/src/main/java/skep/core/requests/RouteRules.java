@@ -1,14 +1,14 @@
 package skep.core.requests;
 
-import java.util.Optional;
-import skep.core.upgrade.OpenedPorts;
 import static skep.core.requests.ControlException.invalid;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
+import skep.core.upgrade.OpenedPorts;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.RouteTable;
 import skep.model.Fields;
@@ -122,7 +122,9 @@ public final class RouteRules {
       return List.of();
     }
     var shared = IngressRouter.sharedLabelsWithout(state, spec.name());
-    var read = RouteLabels.read(OpenedPorts.planned(state, spec).withHold(Optional.empty()).routeLabels(), shared);
+    var read =
+        RouteLabels.read(
+            OpenedPorts.planned(state, spec).withHold(Optional.empty()).routeLabels(), shared);
     var notes = new ArrayList<>(read.notes());
     if (read.routes().isEmpty() && !RouteLabels.read(ofContainers, shared).routes().isEmpty()) {
       notes.add("labels of containers make no routes: move them to deploy.labels, or use --label");

@@ -146,7 +146,7 @@ final class ServiceRequests {
 
   void changeService(Service service, ServiceSpec given, boolean isRollback) {
     var confined = OpenedPorts.changed(draft.state(), service, service.withSpec(given));
- boolean isTemplateChanged =
+    boolean isTemplateChanged =
         !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
             || !confined.taskEndpoint().equals(service.taskEndpoint());
     var before = draft.state();
@@ -167,7 +167,8 @@ final class ServiceRequests {
             && !isRollback
             && service.rules().triesNewVersions()
             && given.taskTemplate().isEquivalent(service.spec().taskTemplate())
-            && Revisions.hasSameTasks(service.spec(), given) && confined.containerPorts().equals(service.containerPorts())
+            && Revisions.hasSameTasks(service.spec(), given)
+            && confined.containerPorts().equals(service.containerPorts())
             && (service.rollout().isUpdating()
                 || service.rollout().isPaused()
                 || TrialRequests.isJudged(before, service));
@@ -177,7 +178,11 @@ final class ServiceRequests {
             .withSpec(ServiceCluster.following(service, given))
             .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
-    var next = OpenedPorts.changed(before, service, isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed);
+    var next =
+        OpenedPorts.changed(
+            before,
+            service,
+            isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed);
     draft.put(ClientAddressUpgrade.changed(before, service, next));
     new TrialRequests(draft, now).changed(before, service, next, isRollback);
     new ImageRules(draft, now).deployed(given);

@@ -1,6 +1,5 @@
 package skep.core.requests;
 
-import skep.core.upgrade.OpenedPorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import skep.core.routing.PageConfigs;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
+import skep.core.upgrade.OpenedPorts;
 import skep.core.volumes.TieWarnings;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
@@ -142,10 +142,10 @@ final class StackDeployment {
     ProjectRequests.removeIdleSources(draft);
     request.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     request.services().stream()
- .flatMap(spec -> find(Service.KIND, spec.name()).stream())
- .forEach(service -> warnings.addAll(OpenedPorts.warnings(before, service)));
-var facts = new VolumeFacts(draft.state());
- request.services().stream()
+        .flatMap(spec -> find(Service.KIND, spec.name()).stream())
+        .forEach(service -> warnings.addAll(OpenedPorts.warnings(before, service)));
+    var facts = new VolumeFacts(draft.state());
+    request.services().stream()
         .flatMap(spec -> VolumeWarnings.of(facts, spec).stream())
         .distinct()
         .forEach(warnings::add);

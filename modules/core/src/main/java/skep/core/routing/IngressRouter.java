@@ -23,7 +23,6 @@ import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.table.VersionTasks;
 import skep.model.ClusterSpec.IngressConfig;
-import skep.model.PrivatePorts;
 import skep.model.IpRange;
 import skep.model.Maintenance;
 import skep.model.Middleware;
@@ -33,6 +32,7 @@ import skep.model.Node.NodeState;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
 import skep.model.PortConfig.IngressOptions;
+import skep.model.PrivatePorts;
 import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
@@ -409,15 +409,16 @@ public final class IngressRouter {
 
   private static RouteOptions options(Service service, PortConfig port) {
     var requested = port.ingress().orElse(IngressOptions.NONE);
- var reached = service.withSpec(service.reachedSpec());
- boolean isConfined = reached.confines(port);
+    var reached = service.withSpec(service.reachedSpec());
+    boolean isConfined = reached.confines(port);
     return new RouteOptions(
         requested.proxyProtocol().isPresent(),
         requested.clientAddress().isPresent(),
         requested.accelerate().isPresent(),
         reached.effective(port).hostIps(),
         isConfined || PrivatePorts.isPrivate(reached.spec(), port, List.of()),
-        reached.leavesClosed(port), isConfined ? port.hostIps() : List.of());
+        reached.leavesClosed(port),
+        isConfined ? port.hostIps() : List.of());
   }
 
   /// Returns whether new connections may go to `task`: it is running, healthy, meant to keep

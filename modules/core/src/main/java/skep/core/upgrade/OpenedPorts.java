@@ -85,11 +85,10 @@ public final class OpenedPorts {
   private static List<String> internalNetworks(ClusterState state, Service service) {
     var networks = state.all(Network.KIND).values();
     return Stream.concat(service.uses().stream(), previousNetworks(service))
-        .filter(
-            target ->
-                networks.stream()
-                    .filter(network -> network.spec().isInternal())
-                    .anyMatch(it -> it.id().equals(target) || it.name().equals(target)))
+        .filter(target ->
+            networks.stream()
+                .filter(network -> network.spec().isInternal())
+                .anyMatch(it -> it.id().equals(target) || it.name().equals(target)))
         .distinct()
         .toList();
   }

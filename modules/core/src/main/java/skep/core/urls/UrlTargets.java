@@ -93,7 +93,9 @@ public final class UrlTargets {
   /// Only the ports of `skep up`'s services are taken for URLs.
   public static boolean hasWebPort(Service service) {
     return service.rules().checksWebPorts()
-        && service.spec().endpointSpec().ports().stream().map(service::effective).anyMatch(UrlTargets::mayBeUrl);
+        && service.spec().endpointSpec().ports().stream()
+            .map(service::effective)
+            .anyMatch(UrlTargets::mayBeUrl);
   }
 
   private static boolean mayBeUrl(PortConfig port) {

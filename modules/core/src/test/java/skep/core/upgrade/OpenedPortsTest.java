@@ -1,12 +1,11 @@
 package skep.core.upgrade;
 
-import skep.model.Feature;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,14 +21,16 @@ import skep.core.routing.IngressRouter;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.ingress.table.IngressTable.PublishedPort;
-import skep.model.PrivatePorts;
+import skep.model.Feature;
 import skep.model.PortConfig;
+import skep.model.PrivatePorts;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 
-/// Changes a service by requests, and checks where its ports listen, which of them the nodes open in their firewalls, and which routes serve.
+/// Changes a service by requests, and checks where its ports listen, which of them the nodes open
+/// in their firewalls, and which routes serve.
 class OpenedPortsTest {
   private static final PortConfig POSTGRES = PortConfig.of("tcp", 5432, 15432, "ingress");
   private static final PortConfig LOOPBACK = POSTGRES.withHostIps(List.of("127.0.0.1"));
@@ -51,9 +52,9 @@ class OpenedPortsTest {
     "tcp, 27017, 27017, ::, false",
     "udp, 11211, 11211, , false",
     "tcp, 9229, 9229, , false",
-"tcp, 2375, 2375, , false",
-"tcp, 5678, 5678, , true",
-"tcp, 80, 5432, , true",
+    "tcp, 2375, 2375, , false",
+    "tcp, 5678, 5678, , true",
+    "tcp, 80, 5432, , true",
     "tcp, 25, 25, , true",
     "udp, 53, 53, , true",
     "tcp, 22, 2222, , true",
@@ -68,9 +69,9 @@ class OpenedPortsTest {
     assertThat(IngressRouter.table(world.state(), 1).routes()).hasSize(1);
     assertThat(opened()).hasSize(isOpened ? 1 : 0);
     assertThat(listening()).hasSize(isOpened ? 1 : 0);
- assertThat(db().ports().getFirst().isLoopback()).isEqualTo(!isOpened);
- assertThat(db().spec().endpointSpec().ports()).noneMatch(PortConfig::isLoopback);
- assertThat(db().feature()).isEqualTo(isOpened ? Feature.NONE : Feature.CONFINEMENT);
+    assertThat(db().ports().getFirst().isLoopback()).isEqualTo(!isOpened);
+    assertThat(db().spec().endpointSpec().ports()).noneMatch(PortConfig::isLoopback);
+    assertThat(db().feature()).isEqualTo(isOpened ? Feature.NONE : Feature.CONFINEMENT);
   }
 
   @Test

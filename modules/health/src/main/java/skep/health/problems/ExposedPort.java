@@ -1,23 +1,23 @@
 package skep.health.problems;
 
-import skep.model.Network;
-import skep.model.Service;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.IngressPort;
 import skep.client.IngressPort.FirewallCover;
-import skep.model.PrivatePorts;
+import skep.model.Network;
 import skep.model.PortConfig;
+import skep.model.PrivatePorts;
+import skep.model.Service;
 import skep.model.ServiceSpec;
 
-/// A private port that listens on all addresses, with the messages that `status` and `doctor` share.
+/// A private port that listens on all addresses, with the messages that `status` and `doctor`
+/// share.
 ///
 /// @param nodes the reports of the nodes that have a session; none before the port is deployed
 public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.OnNode> nodes) {
@@ -28,10 +28,11 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
 
   public static List<ExposedPort> of(Service service, SwarmView swarm) {
     var spec = service.spec();
-    var internal = swarm.objects().networks().values().stream().filter(it -> it.spec().isInternal());
+    var internal =
+        swarm.objects().networks().values().stream().filter(it -> it.spec().isInternal());
     return PrivatePorts.exposed(service, internal.map(Network::id).toList()).stream()
         .map(port -> new ExposedPort(spec, port, reports(spec, port, swarm.ports())))
-.filter(it -> !it.isRestricted())
+        .filter(it -> !it.isRestricted())
         .toList();
   }
 
@@ -57,8 +58,8 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
     return PrivatePorts.text(spec, port) + firewalls().map(text -> "; " + text).orElse("");
   }
 
-  /// Describes what the nodes' firewalls do with the port. The result
-  /// is empty for an ingress port on which no node has reported.
+  /// Describes what the nodes' firewalls do with the port. The result is empty for an ingress port
+  /// on which no node has reported.
   private Optional<String> firewalls() {
     if (port.isHostMode()) {
       return Optional.of("with mode: host, it bypasses ufw and firewalld");
@@ -96,9 +97,9 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
   /// Explains how to make the port private, and how to declare it public.
   public String advice() {
     return PrivatePorts.advice(spec, port);
-}
+  }
 
-/// Returns the command that publishes the port on the loopback address instead. The command needs
+  /// Returns the command that publishes the port on the loopback address instead. The command needs
   /// no Compose file.
   public String command() {
     return "skep service update --publish-rm %s --publish-add %s %s"
@@ -106,7 +107,7 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
             port.isHostMode()
                 ? "mode=host,target=%d,protocol=%s".formatted(port.targetPort(), port.protocol())
                 : port.target(),
-            PrivatePorts.loopbackMapping(port), spec.name());
+            PrivatePorts.loopbackMapping(port),
+            spec.name());
   }
-
 }

@@ -389,7 +389,8 @@ public final class ProjectCheck {
       sheet.add(StatusTopic.PORTS, service.name(), GAP, text, port.command());
     }
     // While a service publishes port 80 or 443, that service reads the labels.
-    if (swarm.ports().stream().noneMatch(it -> it.publishedPort() == 80 || it.publishedPort() == 443)) {
+    if (swarm.ports().stream()
+        .noneMatch(it -> it.publishedPort() == 80 || it.publishedPort() == 443)) {
       for (var label : service.openedEntryPoints()) {
         var text =
             "%s serves a router to everybody, although %s may be private. In the project's file, remove the router; if it is public on purpose, add the entry point web"

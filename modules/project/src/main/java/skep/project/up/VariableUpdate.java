@@ -16,7 +16,6 @@ import skep.project.image.ImagePins;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.image.RegistryImages;
 import skep.project.image.RunningDigests;
-import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
 import skep.protocol.StackDocument.StackChanges;
 
@@ -57,7 +56,7 @@ public record VariableUpdate(
     }
     var plan = new VariablePlan(project, set, removed);
     var specs = pinned(context, plan);
-    
+
     var write =
         new StackWrite(specs)
             .with(plan.change())
