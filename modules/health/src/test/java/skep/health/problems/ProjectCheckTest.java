@@ -107,6 +107,21 @@ final class ProjectCheckTest {
     assertThat(lines).noneMatch(line -> line.state().needsAttention() && line.next().isEmpty());
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '^',
+      textBlock =
+          """
+          ('Name':'shop_worker',) => $1'EndpointSpec':{'Ports':[{'TargetPort':9229}]}, | debugger's port 9229 on all addresses | service update --publish-rm 9229/tcp --publish-add 127.0.0.1:9229:9229 shop_worker
+          ('Name':'shop_worker',) => $1'EndpointSpec':{'Ports':[{'TargetPort':25}]}, & ('Image':'shop/worker:7'}) => $1,'Networks':[{'Target':'net2'}] & ('Name':'other') => $1,'Internal':true | although it has only internal networks | service update --publish-rm 25/tcp --publish-add 127.0.0.1:25:25 shop_worker
+          ('Name':'shop_worker','Labels':.) => $1'traefik.http.routers.r.entrypoints':'vpn', | entrypoints=vpn may be private | route ls
+          """)
+  void what_an_earlier_version_has_opened_is_a_gap(String edits, String text, String next)
+      throws IOException {
+    check(edits, StatusTopic.PORTS, StatusState.GAP, text, next);
+  }
+
   @Test
   void a_protected_project_is_ok_in_every_line() throws IOException {
     var status = status("", Map.of());
