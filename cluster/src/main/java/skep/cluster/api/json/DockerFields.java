@@ -534,6 +534,9 @@ final class DockerFields {
           field("Endpoint", ENDPOINT).always(),
           field("UpdateStatus", UPDATE_STATUS).ifGiven(),
           field("ServiceStatus", SERVICE_STATUS).ifGiven(),
+          // skep's own fields are otherwise omitted when they are empty, but this one then still
+          // counts.
+          field("SkepConfinement", ANY).ifGiven(),
           field(
                   "JobStatus",
                   struct(
