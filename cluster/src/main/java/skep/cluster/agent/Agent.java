@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +18,6 @@ import skep.cluster.overlay.Overlay;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.core.overlay.table.OverlayChange;
-import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.model.Feature;
 import skep.model.NodeDescription;
@@ -141,6 +139,7 @@ public final class Agent {
             volumes,
             ports.files(),
             ports.logs(),
+            new HostPorts(ports.ingress(), ingress, random),
             random,
             new FromRunner());
     this.copies = new CopyRunner(loop, ports.copies(), volumes, runner::mayWrite, session::send);
@@ -511,11 +510,6 @@ public final class Agent {
     public void observed(String taskId, TaskStatus status) {
       reports.add(taskId, status);
       reports.reportSoon();
-    }
-
-    @Override
-    public void taskPorts(SortedSet<PublishedPort> ports) {
-      ingress.taskPorts(ports);
     }
 
     @Override

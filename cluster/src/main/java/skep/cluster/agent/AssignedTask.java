@@ -44,6 +44,9 @@ final class AssignedTask {
   /// The longest stop grace period under a [VolumeFence], for which an operator is waiting.
   private static final Duration FENCE_GRACE = Duration.ofMinutes(1);
 
+  /// With the back-off, these attempts take about six seconds.
+  private static final int MAX_HELD_STARTS = 6;
+
   private final String id;
   private final RetryDelays backoff;
   private final LaterHealth health = new LaterHealth();
@@ -67,6 +70,12 @@ final class AssignedTask {
   private TaskMounts mounts = TaskMounts.NONE;
 
   private boolean goesWithService;
+
+  /// The host ports for the proxies: its container's, or else those that it had or will have.
+  private List<PortConfig> hostPorts = List.of();
+
+  /// How often [HostPorts#checkStart] has held its container back.
+  private int heldStarts;
 
   /// The name that the engine has last refused its container.
   private Optional<String> refusedName = Optional.empty();
@@ -140,11 +149,32 @@ final class AssignedTask {
     if (seen.status().state() == TaskState.RUNNING) {
       lastRunning = Optional.of(seen.status());
     }
+    hostPorts = seen.container().map(TaskContainer::ingressPorts).orElse(hostPorts);
     hasSeenRunning |= isIn(Phase.RUNNING);
     isStartDue = isIn(Phase.EXITED) && (isStartDue || seen.status().state() == TaskState.READY);
     if (seen.container().isPresent() || seen.status().state().isTerminal()) {
       fileData = Collections.emptySortedMap();
     }
+  }
+
+  List<PortConfig> hostPorts() {
+    return hostPorts;
+  }
+
+  void reserve(List<PortConfig> ports) {
+    hostPorts = List.copyOf(ports);
+  }
+
+  boolean awaitsContainer() {
+    return seen.status().state() == TaskState.PREPARING
+        && seen.container().isEmpty()
+        && !isLeaving();
+  }
+
+  /// Counts a start that its host ports have held back, and returns whether to try again. A
+  /// container that has run waits without a limit, because a replacement would lose its files.
+  boolean retriesHeldStart() {
+    return isIn(Phase.EXITED) || ++heldStarts < MAX_HELD_STARTS;
   }
 
   SortedMap<String, FileSpec> fileData() {

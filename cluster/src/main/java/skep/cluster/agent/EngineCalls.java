@@ -1,5 +1,6 @@
 package skep.cluster.agent;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.overlay.Overlay;
+import skep.model.PortConfig;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.text.Failures;
@@ -28,11 +30,15 @@ final class EngineCalls {
   /// Finds the id of the container whose network namespace a task shares, if the task shares one.
   private final Function<Task, Optional<String>> networkOwner;
 
+  private final Function<Task, List<PortConfig>> hostPorts;
+
   EngineCalls(
       Engine engine,
       Overlay overlay,
       MountPreparer files,
-      Function<Task, Optional<String>> networkOwner) {
+      Function<Task, Optional<String>> networkOwner,
+      Function<Task, List<PortConfig>> hostPorts) {
+    this.hostPorts = hostPorts;
     this.networkOwner = networkOwner;
     this.files = files;
     this.engine = engine;
@@ -72,6 +78,9 @@ final class EngineCalls {
               .apply(task)
               .map(owner -> CompletableFuture.completedFuture(TaskNetworks.of(owner)))
               .orElseGet(() -> overlay.join(task))
+              .thenCombine(
+                  CompletableFuture.completedFuture(hostPorts.apply(task)),
+                  TaskNetworks::withHostPorts)
               .thenCompose(networks -> engine.create(files.localized(task), networks, fileData))
               .thenApply(created -> target -> target.see(target.seen().withContainer(created)));
       case EngineOperation.Start(var id) -> engine.start(id).thenApply(_ -> AssignedTask::started);

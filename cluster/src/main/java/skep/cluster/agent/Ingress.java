@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import skep.cluster.seal.DataKeys;
 import skep.core.firewall.FirewallState;
+import skep.core.firewall.PortRange;
 import skep.ingress.RequestLog;
 import skep.ingress.RequestSource;
 import skep.ingress.table.CanaryReport;
@@ -69,9 +70,23 @@ public interface Ingress {
     return false;
   }
 
-  /// Allows only nodes of the swarm to reach the host ports of tasks. Takes effect soon after the
-  /// call; failures are logged.
-  default void guard(Guard guard) {}
+  /// Allows only nodes of the swarm to reach the host ports of tasks.
+  ///
+  /// @return completes when these rules or later ones are in the kernel, or with the reason why
+  ///   they are not. Completes on any thread
+  default CompletableFuture<Optional<String>> guard(Guard guard) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /// The range for the host ports of tasks. Empty if there is no guard; the engine then chooses.
+  default Optional<PortRange> hostPortRange() {
+    return Optional.empty();
+  }
+
+  /// Whether the engine could bind this port now. Never blocks.
+  default boolean isFree(PublishedPort port) {
+    return true;
+  }
 
   /// Keeps this host from connecting to these sockets from the gateway of their subnet. Takes
   /// effect before the next table; failures are logged.
@@ -102,9 +117,10 @@ public interface Ingress {
   /// Access rules for the host ports of tasks.
   ///
   /// @param taskPorts host ports that lead to tasks
-  /// @param nodes addresses of the swarm's nodes; empty: no restriction
+  /// @param nodes addresses of the swarm's nodes; empty if unknown, which admits only the nodes
+  ///   that the kernel's rules already name
   record Guard(SortedSet<PublishedPort> taskPorts, SortedSet<String> nodes) {
-    static final Guard NONE = new Guard(new TreeSet<>(), new TreeSet<>());
+    public static final Guard NONE = new Guard(new TreeSet<>(), new TreeSet<>());
 
     public Guard {
       taskPorts = Collections.unmodifiableSortedSet(new TreeSet<>(taskPorts));

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.loop.EventLoop;
@@ -50,7 +52,7 @@ final class IngressSubscriber {
   private AgentMessage.IngressTraffic lastTraffic = NOTHING;
   private Optional<AgentMessage.IngressServed> lastServed = Optional.empty();
 
-  /// Empty until a manager has sent the nodes; meanwhile the previous daemon's rules apply.
+  /// Empty until a manager has sent the nodes; meanwhile the previous daemon's list applies.
   private Optional<SortedSet<String>> nodes = Optional.empty();
 
   private Optional<SortedSet<PublishedPort>> taskPorts = Optional.empty();
@@ -131,7 +133,7 @@ final class IngressSubscriber {
   void nodes(SortedSet<String> addresses) {
     if (!addresses.isEmpty()) {
       nodes = Optional.of(addresses);
-      guard();
+      var _ = guard();
     }
   }
 
@@ -139,7 +141,7 @@ final class IngressSubscriber {
   void taskPorts(SortedSet<PublishedPort> ports) {
     if (!Optional.of(ports).equals(taskPorts)) {
       taskPorts = Optional.of(ports);
-      guard();
+      var _ = guard();
     }
   }
 
@@ -160,17 +162,19 @@ final class IngressSubscriber {
     }
   }
 
-  /// Until both are known, the rules of the last daemon stay.
-  private void guard() {
-    if (taskPorts.isPresent() && nodes.isPresent()) {
-      ingress.guard(new Ingress.Guard(taskPorts.get(), nodes.get()));
-    }
+  /// Loads the guard; see [Ingress#guard]. The last daemon's rules stay until the ports are known.
+  /// Only the nodes' addresses tell whether a host without ports needs rules for its tunnels.
+  CompletableFuture<Optional<String>> guard() {
+    return taskPorts
+        .filter(ports -> !ports.isEmpty() || nodes.isPresent())
+        .map(ports -> ingress.guard(new Ingress.Guard(ports, nodes.orElseGet(TreeSet::new))))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  /// Stops serving all ports: the node has left the swarm.
+  /// Stops serving all ports: the node has left the swarm. The guard goes with the last container.
   void clear() {
-    nodes = Optional.empty();
-    ingress.guard(Ingress.Guard.NONE);
+    nodes = Optional.of(new TreeSet<>());
+    var _ = guard();
     ingress.leave();
     certificates.clear();
     var _ = ingress.certify("", List.of());

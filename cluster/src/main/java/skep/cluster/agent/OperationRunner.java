@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ import skep.model.TaskCause.CauseKind;
 ///   volumes are usable, its mounted files are ready, no other tool runs the same service, and any
 ///   container whose network it shares is running. After a failed check, the task retries with
 ///   back-off.
+/// - A container starts only when its [HostPorts] are free and guarded.
 /// - A container's log is saved before the container is removed, unless the node is leaving the
 ///   swarm.
 /// - An operation that cannot reach the engine is retried with back-off. [#handleFailure] has the
@@ -43,6 +45,7 @@ final class OperationRunner {
   private final VolumeTracker volumes;
   private final MountPreparer files;
   private final LogKeeper logs;
+  private final HostPorts hostPorts;
   private final ForeignGuard foreignGuard;
   private final Map<String, AssignedTask> tasks;
   private final Consumer<AssignedTask> advance;
@@ -70,15 +73,22 @@ final class OperationRunner {
       VolumeTracker volumes,
       MountPreparer files,
       LogKeeper logs,
+      HostPorts hostPorts,
       Map<String, AssignedTask> tasks,
       Consumer<AssignedTask> advance,
       ResultHandler resultHandler) {
     this.loop = loop;
     this.calls =
-        new EngineCalls(engine, overlay, files, task -> NetworkOwner.container(task, tasks));
+        new EngineCalls(
+            engine,
+            overlay,
+            files,
+            task -> NetworkOwner.container(task, tasks),
+            task -> Objects.requireNonNull(tasks.get(task.id())).hostPorts());
     this.volumes = volumes;
     this.files = files;
     this.logs = logs;
+    this.hostPorts = hostPorts;
     this.foreignGuard = new ForeignGuard(loop, engine);
     this.tasks = tasks;
     this.advance = advance;
@@ -155,10 +165,39 @@ final class OperationRunner {
           var problem = dataProblem.or(() -> NetworkOwner.problem(task, tasks));
           task.see(task.seen().withVolumeProblem(problem.orElse(TaskReason.NONE)));
           return problem.isEmpty() && !task.isLeaving()
-              ? calls.call(operation, task.fileData(), _ -> {})
+              ? callWithHostPorts(task, operation)
               : CompletableFuture.completedFuture(
                   target -> target.retryLater(loop, () -> advance.accept(target)));
         });
+  }
+
+  /// Creates a container while the guard of its host ports loads, or starts it after that.
+  private CompletableFuture<EngineCalls.Change> callWithHostPorts(
+      AssignedTask task, EngineOperation operation) {
+    if (operation instanceof EngineOperation.Create) {
+      hostPorts.reserve(task, tasks.values());
+      return calls.call(operation, task.fileData(), _ -> {});
+    }
+    return onLoop(hostPorts.checkStart(task))
+        .thenCompose(problem ->
+            problem.isEmpty()
+                ? calls.call(operation, task.fileData(), _ -> {})
+                : CompletableFuture.completedFuture(
+                    target -> holdStart(target, operation, problem.get())));
+  }
+
+  private void holdStart(AssignedTask task, EngineOperation start, String problem) {
+    var error = EngineException.refused(problem);
+    if (task.retriesHeldStart()) {
+      task.see(task.seen().withVolumeProblem(TaskReason.of(CauseKind.OTHER, problem)));
+      scheduleRetry(task, start, error);
+    } else {
+      handleFailure(task, start, error);
+    }
+  }
+
+  private <T> CompletableFuture<T> onLoop(CompletableFuture<T> future) {
+    return future.isDone() ? future : future.thenApplyAsync(result -> result, loop);
   }
 
   /// Prepares the project files that the task mounts. The future completes on the event loop, with
@@ -170,9 +209,8 @@ final class OperationRunner {
             .filter(_ -> !task.isLeaving())
             .map(assigned -> files.prepare(assigned, mayStart(assigned, operation)))
             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-    var onLoop = prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
-    return onLoop.thenApply(
-        problem -> problem.map(text -> TaskReason.of(CauseKind.DATA_PENDING, text)));
+    return onLoop(prepared)
+        .thenApply(problem -> problem.map(text -> TaskReason.of(CauseKind.DATA_PENDING, text)));
   }
 
   /// Returns whether the container may start after this operation. That includes the create

@@ -16,8 +16,8 @@ import skep.ingress.table.VersionTasks;
 import skep.model.PortConfig.IngressAddress;
 import skep.model.Task.PortStatus;
 
-/// Corrects the last leader's ingress table for this node's own tasks. A restarted container gets
-/// other host ports, and may get the address that another exited container has left. Pure.
+/// Corrects the last leader's ingress table for this node's own tasks. A restarted container may
+/// get other host ports, or the address that another exited container has left. Pure.
 ///
 /// @param byTask where each task that needs a correction is reached; empty if it does not serve
 record OwnBackends(SortedMap<String, Optional<IngressAddress>> byTask) {

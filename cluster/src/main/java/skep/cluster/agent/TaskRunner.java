@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -19,7 +18,6 @@ import skep.cluster.engine.TaskContainer;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.overlay.Overlay;
 import skep.core.store.TaskReason;
-import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineOutage;
@@ -73,6 +71,7 @@ final class TaskRunner {
   private final HookRunner hooks;
   private final UnhealthyWatch unhealthyWatch;
   private final ForeignGuard foreignGuard;
+  private final HostPorts hostPorts;
   private final RandomGenerator random;
   private final Outcome outcome;
 
@@ -111,10 +110,6 @@ final class TaskRunner {
     /// Receives a new status of a task, which is to be reported to the leader.
     void observed(String taskId, TaskStatus status);
 
-    /// Receives the host ports that lead to this node's containers, except for ports published in
-    /// host mode. The runner calls this method even if the ports have not changed.
-    void taskPorts(SortedSet<PublishedPort> ports);
-
     /// Receives the task sockets that must not see their subnet's gateway as the client address
     /// (see [MaskedSockets]). The runner calls this method even if the sockets have not changed.
     void maskedSockets(List<TaskSocket> sockets);
@@ -140,6 +135,7 @@ final class TaskRunner {
       VolumeTracker volumes,
       MountPreparer files,
       LogKeeper logs,
+      HostPorts hostPorts,
       RandomGenerator random,
       Outcome outcome) {
     this.loop = loop;
@@ -152,6 +148,7 @@ final class TaskRunner {
             volumes,
             files,
             logs,
+            hostPorts,
             tasks,
             this::advance,
             this::onOperationFinished);
@@ -160,6 +157,7 @@ final class TaskRunner {
     this.hooks = new HookRunner(loop, engine, this::onContainerChanged);
     this.unhealthyWatch = new UnhealthyWatch(loop, engine, this::advance);
     this.foreignGuard = new ForeignGuard(loop, engine);
+    this.hostPorts = hostPorts;
     this.random = random;
     this.outcome = outcome;
   }
@@ -343,14 +341,7 @@ final class TaskRunner {
       // Before the first listing, the ports of existing containers would be missing.
       return;
     }
-    var ports = new TreeSet<PublishedPort>();
-    for (var task : tasks.values()) {
-      task.seen().container().stream()
-          .flatMap(container -> container.ports().stream())
-          .filter(port -> !port.isHostMode() && port.publishedPort() > 0)
-          .forEach(port -> ports.add(new PublishedPort(port.publishedPort(), port.protocol())));
-    }
-    outcome.taskPorts(ports);
+    hostPorts.guard(tasks.values());
     outcome.ownBackends(OwnBackends.of(tasks.values()));
     if (hasAssignment) {
       outcome.maskedSockets(MaskedSockets.of(tasks.values()));
@@ -584,6 +575,9 @@ final class TaskRunner {
     if (task.isForgettable() && hasListed) {
       task.retryNow();
       tasks.remove(task.id());
+      if (!task.hostPorts().isEmpty()) {
+        hostPorts.guard(tasks.values());
+      }
       notifyIfCleared();
     }
   }

@@ -14,7 +14,7 @@ import skep.model.TaskImage;
 /// @param exitCode meaningful in EXITED
 /// @param error the engine's reason why it did not start; empty without one
 /// @param changedAt when it started or ended, by the engine's clock
-/// @param ports host ports that the engine assigned
+/// @param ports its host ports; while it does not run, only those of [TaskNetworks#hostPorts]
 /// @param address of the container, reachable from this host only; empty if it has none
 /// @param written names of the volumes and host paths that it mounts writable; may be empty until
 ///   the container is inspected
@@ -60,6 +60,11 @@ public record TaskContainer(
   public TaskContainer {
     ports = List.copyOf(ports);
     written = List.copyOf(written);
+  }
+
+  /// Returns the host ports at which the proxies reach it.
+  public List<PortConfig> ingressPorts() {
+    return ports.stream().filter(port -> !port.isHostMode() && port.publishedPort() > 0).toList();
   }
 
   /// The same container, stopped from outside.

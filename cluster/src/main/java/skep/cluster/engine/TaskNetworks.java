@@ -2,6 +2,7 @@ package skep.cluster.engine;
 
 import java.util.List;
 import java.util.Optional;
+import skep.model.PortConfig;
 
 /// The networks of one container.
 ///
@@ -10,13 +11,19 @@ import java.util.Optional;
 /// @param ownAddress the IPv4 address that the task gets for its service's name; a server that
 ///   binds it is reached from the other networks too. Empty: none
 /// @param owner id of the container whose network namespace it joins, in place of all that
+/// @param hostPorts the host port of each target of the ingress; the engine chooses any missing one
 public record TaskNetworks(
-    List<NetworkAddress> attachments, List<String> dns, String ownAddress, Optional<String> owner) {
+    List<NetworkAddress> attachments,
+    List<String> dns,
+    String ownAddress,
+    Optional<String> owner,
+    List<PortConfig> hostPorts) {
   public static final TaskNetworks NONE = new TaskNetworks(List.of(), List.of());
 
   public TaskNetworks {
     attachments = List.copyOf(attachments);
     dns = List.copyOf(dns);
+    hostPorts = List.copyOf(hostPorts);
   }
 
   public TaskNetworks(List<NetworkAddress> attachments, List<String> dns) {
@@ -25,12 +32,16 @@ public record TaskNetworks(
 
   /// With a network namespace of its own.
   public TaskNetworks(List<NetworkAddress> attachments, List<String> dns, String ownAddress) {
-    this(attachments, dns, ownAddress, Optional.empty());
+    this(attachments, dns, ownAddress, Optional.empty(), List.of());
   }
 
   /// In the network namespace of another container.
   public static TaskNetworks of(String containerId) {
-    return new TaskNetworks(List.of(), List.of(), "", Optional.of(containerId));
+    return new TaskNetworks(List.of(), List.of(), "", Optional.of(containerId), List.of());
+  }
+
+  public TaskNetworks withHostPorts(List<PortConfig> ports) {
+    return new TaskNetworks(attachments, dns, ownAddress, owner, ports);
   }
 
   /// A container's place in a network.

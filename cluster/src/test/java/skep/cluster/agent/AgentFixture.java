@@ -50,6 +50,7 @@ abstract class AgentFixture implements AgentListener {
   private final List<EngineListener> listeners = new ArrayList<>();
   SimLoop loop = world.process("n1");
   LogKeeper keeper = NoServices.LOGS;
+  Ingress ingress = Ingress.NONE;
   int maxOpenCalls;
   private int openCalls;
   private boolean isDown;
@@ -66,7 +67,7 @@ abstract class AgentFixture implements AgentListener {
         new Agent.Ports(
             Gate.before(Engine.class, engine, this::intercept),
             managers,
-            Ingress.NONE,
+            ingress,
             Overlay.NONE,
             (_, _) -> {},
             NoServices.MOUNTS,

@@ -54,8 +54,9 @@ class IngressSubscriberTest {
     }
 
     @Override
-    public void guard(Guard guard) {
+    public CompletableFuture<Optional<String>> guard(Guard guard) {
       guards.add(guard);
+      return Ingress.super.guard(guard);
     }
 
     @Override
@@ -207,7 +208,7 @@ class IngressSubscriberTest {
     clerk.nodes(new TreeSet<>());
     clerk.taskPorts(more);
 
-    assertThat(ingress.guards).allMatch(guard -> guard.nodes().equals(nodes));
+    assertThat(ingress.guards.stream().skip(1)).allMatch(guard -> guard.nodes().equals(nodes));
     assertThat(ingress.guards).last().isEqualTo(new Ingress.Guard(more, nodes));
   }
 
@@ -223,16 +224,18 @@ class IngressSubscriberTest {
   }
 
   @Test
-  void host_ports_of_tasks_are_closed_once_the_nodes_are_known() {
+  void host_ports_of_tasks_are_closed_before_the_nodes_are_known_and_after_leaving() {
     var ports = new TreeSet<>(List.of(PublishedPort.tcp(32768)));
     var nodes = new TreeSet<>(List.of("192.0.2.1"));
+    var closed = new Ingress.Guard(ports, new TreeSet<>());
 
+    clerk.taskPorts(new TreeSet<>());
     clerk.taskPorts(ports);
-    assertThat(ingress.guards).isEmpty();
     clerk.nodes(nodes);
-    assertThat(ingress.guards).containsExactly(new Ingress.Guard(ports, nodes));
-
     clerk.clear();
+    assertThat(ingress.guards).containsExactly(closed, new Ingress.Guard(ports, nodes), closed);
+
+    clerk.taskPorts(new TreeSet<>());
     assertThat(ingress.guards).last().isEqualTo(Ingress.Guard.NONE);
   }
 

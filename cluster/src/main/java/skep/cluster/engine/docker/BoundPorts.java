@@ -16,22 +16,31 @@ import skep.model.PortConfig;
 ///
 /// @param ingress see {@link Labels#INGRESS_PORTS}
 /// @param host see {@link Labels#HOST_PORTS}
-record BoundPorts(List<String> ingress, List<String> host) {
+/// @param fixed the ingress ports that the container was created with. Empty if Docker chooses them
+///   at each start, as for the containers of skep 0.10.0
+record BoundPorts(List<String> ingress, List<String> host, List<PortConfig> fixed) {
   private static final List<String> ALL_ADDRESSES = List.of("", "0.0.0.0", "::");
+
+  /// @param requested the bindings that the container was created with
+  static BoundPorts of(@Nullable Ports requested, Map<String, String> labels) {
+    var ingress = List.of(labels.getOrDefault(Labels.INGRESS_PORTS, "").split(","));
+    var host = List.of(labels.getOrDefault(Labels.HOST_PORTS, "").split(","));
+    var all = new BoundPorts(ingress, host, List.of()).bound(requested);
+    return new BoundPorts(ingress, host, all.stream().filter(it -> !it.isHostMode()).toList());
+  }
 
   /// By target port. The first of a target is the one that the ingress connects to. Docker lists a
   /// port once for IPv4 and once for IPv6; automatically chosen numbers may differ.
-  static List<PortConfig> of(@Nullable Ports bound, Map<String, String> labels) {
+  List<PortConfig> bound(@Nullable Ports bound) {
     if (bound == null) {
       return List.of();
     }
-    var asked =
-        new BoundPorts(
-            List.of(labels.getOrDefault(Labels.INGRESS_PORTS, "").split(",")),
-            List.of(labels.getOrDefault(Labels.HOST_PORTS, "").split(",")));
     return bound.getBindings().entrySet().stream()
         .filter(target -> target.getValue() != null)
-        .flatMap(target -> asked.ports(target.getKey(), List.of(target.getValue())))
+        .flatMap(target ->
+            ports(
+                target.getKey(),
+                Stream.of(target.getValue()).filter(it -> number(it) > 0).toList()))
         .sorted(Comparator.comparing(PortConfig::target).thenComparing(PortConfig::isHostMode))
         .distinct()
         .toList();
@@ -57,6 +66,11 @@ record BoundPorts(List<String> ingress, List<String> host) {
         || isAskedFor(target, number(binding))) {
       return false;
     }
+    if (!fixed.isEmpty()) {
+      return fixed.stream()
+          .anyMatch(
+              it -> it.target().equals(target.toString()) && it.publishedPort() == number(binding));
+    }
     return !isAskedFor(target, 0)
         || all.stream()
             .filter(other -> address(other).equals(address(binding)))
@@ -68,8 +82,10 @@ record BoundPorts(List<String> ingress, List<String> host) {
     return host.contains(published + ":" + target);
   }
 
+  /// Returns 0 for a request that leaves the number to Docker.
   private static int number(Binding binding) {
-    return Integer.parseInt(binding.getHostPortSpec());
+    var spec = Objects.requireNonNullElse(binding.getHostPortSpec(), "");
+    return spec.matches("\\d+") ? Integer.parseInt(spec) : 0;
   }
 
   private static String address(Binding binding) {

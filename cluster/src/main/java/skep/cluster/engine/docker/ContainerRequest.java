@@ -58,11 +58,16 @@ import skep.text.Value;
 
 /// The request to Docker for a task's container.
 ///
-/// Ports published through the ingress get a free host port, where the ingress of every node
+/// Ports published through the ingress get one of `hostPorts`, where the ingress of every node
 /// reaches the task. Host-mode ports get the requested port.
 ///
 /// @param hasSelinux whether the Engine confines containers with SELinux
-record ContainerRequest(Task task, String clusterId, NodeDescription node, boolean hasSelinux) {
+record ContainerRequest(
+    Task task,
+    String clusterId,
+    NodeDescription node,
+    boolean hasSelinux,
+    List<PortConfig> hostPorts) {
   private static final String SECURITY = "SecurityOpt";
 
   /// Docker refuses a lower soft limit of memory, and one above the hard limit.
@@ -465,9 +470,18 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
     return bindings;
   }
 
-  private static List<PortBinding> bindings(PortConfig port) {
-    boolean isGiven = port.isHostMode() && port.publishedPort() > 0;
-    var number = isGiven ? String.valueOf(port.publishedPort()) : null;
+  private List<PortBinding> bindings(PortConfig port) {
+    var given =
+        port.isHostMode()
+            ? Stream.of(port)
+            : hostPorts.stream().filter(it -> it.target().equals(port.target()));
+    var number =
+        given
+            .map(PortConfig::publishedPort)
+            .filter(it -> it > 0)
+            .map(String::valueOf)
+            .findFirst()
+            .orElse(null);
     var addresses =
         port.isHostMode() && !port.hostIps().isEmpty()
             ? port.hostIps().stream().map(ip -> new Ports.Binding(ip, number))

@@ -325,7 +325,9 @@ public final class DockerEngine implements Engine, AutoCloseable {
     var mounted = socket.map(mount -> mount.in(task)).orElse(task);
     var logged =
         mounted.spec().withLogDriver(task.spec().canonical().logDriver().or(() -> logRotation));
-    var request = new ContainerRequest(mounted.withSpec(logged), clusterId, node, hasSelinux);
+    var request =
+        new ContainerRequest(
+            mounted.withSpec(logged), clusterId, node, hasSelinux, given.hostPorts());
     var image = task.spec().containerSpec().image();
     var name = images.hostName(task).orElseGet(() -> store.localTags().of(image));
     var command = request.fill(client.createContainerCmd(name));
@@ -336,7 +338,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
     try {
       var id = command.exec().getId();
       socket.ifPresent(mount -> link(mount, id));
-      return TaskContainer.created(id, task.id());
+      return TaskContainer.created(id, task.id()).withPorts(given.hostPorts());
     } catch (ConflictException taken) {
       var own = Map.of(Labels.SWARM_ID, clusterId, Labels.TASK_ID, task.id());
       return ids(own).stream().findFirst().flatMap(this::inspectIfPresent).orElseThrow(() -> taken);

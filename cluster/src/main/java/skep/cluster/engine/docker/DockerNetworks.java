@@ -183,7 +183,8 @@ final class DockerNetworks {
               Boolean.TRUE.equals(network.getInternal()),
               EngineNames.of(task, use.target())));
     }
-    return new TaskNetworks(all, ofSwarm.dns(), ofSwarm.ownAddress(), ofSwarm.owner());
+    return new TaskNetworks(
+        all, ofSwarm.dns(), ofSwarm.ownAddress(), ofSwarm.owner(), ofSwarm.hostPorts());
   }
 
   /// The network in which the container is created: the one that Docker publishes ports by and

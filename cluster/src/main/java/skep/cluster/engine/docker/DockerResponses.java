@@ -41,6 +41,7 @@ import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
 import skep.model.NodeDescriptionBuilder;
+import skep.model.PortConfig;
 
 /// Converts Docker's responses to the types of the port.
 final class DockerResponses {
@@ -69,9 +70,7 @@ final class DockerResponses {
         Math.toIntExact(number(state.getExitCodeLong())),
         text(state.getError()),
         instant(text(changedAt)),
-        BoundPorts.of(
-            detail.getNetworkSettings() == null ? null : detail.getNetworkSettings().getPorts(),
-            labels),
+        ports(detail, phase, labels),
         address(detail, labels.getOrDefault(Labels.FIRST_NETWORK, "")),
         written(detail),
         failedCheck(state.getHealth()),
@@ -85,6 +84,16 @@ final class DockerResponses {
         false,
         Boolean.TRUE.equals(state.getPaused()),
         ContainerSpec.isAttached(labels));
+  }
+
+  private static List<PortConfig> ports(
+      InspectContainerResponse detail, Phase phase, Map<String, String> labels) {
+    var host = detail.getHostConfig();
+    var network = detail.getNetworkSettings();
+    var ports = BoundPorts.of(host == null ? null : host.getPortBindings(), labels);
+    return phase == Phase.RUNNING
+        ? ports.bound(network == null ? null : network.getPorts())
+        : ports.fixed();
   }
 
   static String name(InspectContainerResponse detail) {

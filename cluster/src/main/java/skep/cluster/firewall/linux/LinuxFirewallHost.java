@@ -142,21 +142,18 @@ final class LinuxFirewallHost implements FirewallHost {
     return result.stdout();
   }
 
-  /// Docker takes the host ports of tasks from the kernel's ephemeral range.
+  /// The host ports of tasks are in the kernel's ephemeral range.
   @Override
   public List<PortRange> dataPorts() {
     var devices =
         Subprocess.system("ip", "-d", "-o", "link", "show", "type", "vxlan").run().stdout();
     find(" skx-.* dstport (\\d+)", devices)
         .ifPresent(device -> vxlanPort = Integer.parseInt(device.group(1)));
-    var range = find("(\\d+)\\s+(\\d+)", textOrEmpty("/proc/sys/net/ipv4/ip_local_port_range"));
-    int first = range.map(found -> Integer.parseInt(found.group(1))).orElse(32_768);
-    int last = range.map(found -> Integer.parseInt(found.group(2))).orElse(60_999);
     return List.of(
         new PortRange("udp", vxlanPort, vxlanPort),
         new PortRange("udp", Tunnel.PORT, Tunnel.PORT),
-        new PortRange("tcp", first, last),
-        new PortRange("udp", first, last));
+        EphemeralPorts.range("tcp"),
+        EphemeralPorts.range("udp"));
   }
 
   @Override

@@ -15,9 +15,8 @@ import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Node;
 
 /// Firewall rules that allow only nodes of the swarm to reach the host ports that Docker opens for
-/// tasks, and nodes to reach nothing else through their tunnels. They never affect replies and
-/// existing connections, so a container that uses such a port for an outgoing connection gets its
-/// answers.
+/// tasks, and nodes to reach nothing else through their tunnels. They also cut an existing inbound
+/// connection, but never affect replies, so an outgoing connection may use such a port.
 ///
 /// The rules stay in the kernel when the daemon ends. Not thread-safe.
 public final class TaskPortGuard {
@@ -36,7 +35,8 @@ public final class TaskPortGuard {
   /// Applies rules for exactly these ports and nodes, or removes them when they are not needed;
   /// returns the reason if that failed.
   ///
-  /// @param nodes addresses of nodes; anything else is ignored
+  /// @param nodes addresses of nodes; anything else is ignored. Without any, the nodes in the
+  ///   kernel's rules stay
   public Optional<String> apply(SortedSet<PublishedPort> ports, Collection<String> nodes) {
     var numeric = numeric(nodes);
     if (!isNeeded(ports, numeric)) {
@@ -73,11 +73,12 @@ public final class TaskPortGuard {
             add set inet skep strangers6 { type ipv6_addr . inet_proto . inet_service; \
             size 1024; flags dynamic,timeout; timeout 1h; }
             add chain inet skep guard { type filter hook prerouting priority mangle; policy accept; }
-            flush set inet skep nodes4
-            flush set inet skep nodes6
             flush set inet skep task_ports
             flush chain inet skep guard
             """);
+    if (!nodes.isEmpty()) {
+      text.append("flush set inet skep nodes4\nflush set inet skep nodes6\n");
+    }
     elements(text, "nodes4", nodes.stream().filter(node -> !node.contains(":")).toList());
     elements(text, "nodes6", nodes.stream().filter(node -> node.contains(":")).toList());
     elements(
@@ -87,12 +88,15 @@ public final class TaskPortGuard {
     return text.append(
             """
             add rule inet skep guard iif lo accept
-            add rule inet skep guard ct state != new accept
+            add rule inet skep guard ct direction reply accept
+            add rule inet skep guard ct state related accept
             add rule inet skep guard fib daddr type != local accept
-            add rule inet skep guard iifname "skepports" meta l4proto . th dport != @task_ports drop
+            add rule inet skep guard iifname "skepports" ct state new \
+            meta l4proto . th dport != @task_ports drop
             add rule inet skep guard meta l4proto . th dport != @task_ports accept
             add rule inet skep guard ip saddr @nodes4 accept
             add rule inet skep guard ip6 saddr @nodes6 accept
+            add rule inet skep guard ct state != new drop
             add rule inet skep guard update @strangers4 { ip saddr . meta l4proto . th dport counter }
             add rule inet skep guard update @strangers6 { ip6 saddr . meta l4proto . th dport counter }
             add rule inet skep guard drop

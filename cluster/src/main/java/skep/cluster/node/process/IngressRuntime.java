@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.cluster.agent.Ingress;
+import skep.cluster.firewall.linux.EphemeralPorts;
 import skep.cluster.firewall.linux.HostFirewall;
 import skep.cluster.ingress.nft.AcceleratedDataPath;
 import skep.cluster.ingress.nft.GatewayMask;
@@ -22,6 +22,7 @@ import skep.cluster.loop.LatestValue;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.seal.DataKeys;
 import skep.core.firewall.FirewallState;
+import skep.core.firewall.PortRange;
 import skep.ingress.DataPath;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.DataPath.PortProblem;
@@ -39,6 +40,7 @@ import skep.ingress.table.IngressFacts.PortCounters.BackendCounters;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
+import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
 import skep.ingress.tls.HostCertificates;
 import skep.model.Certificate;
@@ -63,6 +65,10 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
 
   private final ThreadLoop loop = new ThreadLoop("skep-ingress", bug -> failed.complete(bug));
+
+  /// Containers wait for the guard, so it must not queue behind the start of the proxy.
+  private final ThreadLoop guardLoop = new ThreadLoop("skep-guard", loop::fail);
+
   private volatile Optional<DataPath> path = Optional.empty();
 
   private volatile List<BlockedSource> blockedSources = List.of();
@@ -84,15 +90,17 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private volatile IngressTable served = IngressTable.EMPTY;
 
   // On the loop only.
-  private final TaskPortGuard guard = new TaskPortGuard();
   private final GatewayMask mask = new GatewayMask(loop);
-  private Guard guarded = new Guard(new TreeSet<>(), new TreeSet<>());
-  private Optional<String> guardProblem = Optional.empty();
-  private Optional<EventLoop.Timer> guardTimer = Optional.empty();
   private boolean isBegun;
 
+  // On the guard's loop only.
+  private final TaskPortGuard guard = new TaskPortGuard();
+  private Guard guarded = Guard.NONE;
+  private Optional<String> guardProblem = Optional.empty();
+  private Optional<EventLoop.Timer> guardTimer = Optional.empty();
+
   // Both change with each task that starts, and each change that is applied runs `nft`.
-  private final LatestValue<Guard> wantedGuard = new LatestValue<>(loop, this::takeGuard);
+  private final LatestValue<Guard> wantedGuard = new LatestValue<>(guardLoop, this::takeGuard);
   private final LatestValue<List<TaskSocket>> wantedMask = new LatestValue<>(loop, mask::apply);
 
   private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
@@ -213,16 +221,27 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   @Override
-  public void guard(Guard wanted) {
+  public CompletableFuture<Optional<String>> guard(Guard wanted) {
     if (proxy.isEmpty()) {
-      return;
+      return Ingress.super.guard(wanted);
     }
     firewall.ifPresent(host -> host.nodes(wanted.nodes()));
     wantedGuard.set(wanted);
+    return CompletableFuture.supplyAsync(() -> guardProblem, guardLoop);
+  }
+
+  @Override
+  public Optional<PortRange> hostPortRange() {
+    return proxy.map(_ -> EphemeralPorts.range("tcp"));
+  }
+
+  @Override
+  public boolean isFree(PublishedPort port) {
+    return proxy.isEmpty() || EphemeralPorts.isFree(port);
   }
 
   private void takeGuard(Guard wanted) {
-    if (!wanted.equals(guarded)) {
+    if (!wanted.equals(guarded) || guardProblem.isPresent()) {
       guarded = wanted;
       applyGuard();
     }
@@ -265,8 +284,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private void applyGuard() {
     var problem = guard.apply(guarded.taskPorts(), guarded.nodes());
     if (!problem.equals(guardProblem)) {
-      problem.ifPresent(why ->
-          LOG.log(Level.WARNING, "host ports of tasks are open to everybody: nftables: " + why));
+      problem.ifPresent(
+          why -> LOG.log(Level.WARNING, "cannot guard the host ports of tasks: nftables: " + why));
       guardProblem = problem;
     }
   }
@@ -283,13 +302,13 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     }
     guardTimer =
         Optional.of(
-            loop.schedule(
+            guardLoop.schedule(
                 GUARD_PERIOD,
                 () -> {
                   guardTimer = Optional.empty();
                   var found = guard.blockedSources();
                   blockedSources = found.orElse(List.of());
-                  if (found.isEmpty()) {
+                  if (found.isEmpty() || guardProblem.isPresent()) {
                     applyGuard();
                   }
                   repairGuard();
@@ -347,6 +366,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   @Override
   public void close() {
     loop.execute(() -> path.ifPresent(DataPath::close));
+    guardLoop.close();
     loop.close();
     if (loop.hasFailed()) {
       path.ifPresent(DataPath::close);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.Ports;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.PortConfig;
 
 class BoundPortsTest {
 
@@ -16,29 +18,38 @@ class BoundPortsTest {
       delimiter = '|',
       textBlock =
           """
-          80/tcp | ''                      | ::=32770 0.0.0.0=32771                  | ingress 32771, ingress 32770
-          ''     | 8080:80/tcp             | 0.0.0.0=8080 ::=8080                    | host 8080
-          80/tcp | 8080:80/tcp             | 0.0.0.0=8080 ::=8080 0.0.0.0=32768      | ingress 32768, host 8080
-          80/tcp | 8080:80/tcp,8081:80/tcp | 0.0.0.0=8081 0.0.0.0=8080 0.0.0.0=32768 | ingress 32768, host 8080, host 8081
-          80/tcp | 0:80/tcp                | 0.0.0.0=32769 0.0.0.0=32768             | ingress 32768, host 32769
-          80/tcp | 0:80/tcp                | 127.0.0.1=32768 0.0.0.0=32769           | ingress 32769, host 32768
+          80/tcp | ''                      | =             | ::=32770 0.0.0.0=32771                  | ingress 32771, ingress 32770        | ''
+          ''     | 8080:80/tcp             | =8080         | 0.0.0.0=8080 ::=8080                    | host 8080                           | ''
+          80/tcp | 8080:80/tcp             | =8080 =       | 0.0.0.0=8080 ::=8080 0.0.0.0=32768      | ingress 32768, host 8080            | ''
+          80/tcp | 8080:80/tcp,8081:80/tcp | =8080 =8081 = | 0.0.0.0=8081 0.0.0.0=8080 0.0.0.0=32768 | ingress 32768, host 8080, host 8081 | ''
+          80/tcp | 0:80/tcp                | = =           | 0.0.0.0=32769 0.0.0.0=32768             | ingress 32768, host 32769           | ''
+          80/tcp | 0:80/tcp                | 127.0.0.1= =  | 127.0.0.1=32768 0.0.0.0=32769           | ingress 32769, host 32768           | ''
+          80/tcp | 0:80/tcp                | = =60001      | 0.0.0.0=32768 0.0.0.0=60001 ::=60001    | ingress 60001, host 32768           | ingress 60001
+          80/tcp | 8080:80/tcp             | =8080 =60001  | 0.0.0.0=8080 0.0.0.0=60001              | ingress 60001, host 8080            | ingress 60001
           """)
   void a_target_port_may_be_published_both_ways(
-      String ingress, String host, String bindings, String expected) {
-    var bound = new Ports();
-    bound.bind(ExposedPort.tcp(443), null);
-    for (var binding : bindings.split(" ", -1)) {
-      var parts = binding.split("=", 2);
-      bound.bind(ExposedPort.tcp(80), new Ports.Binding(parts[0], parts[1]));
-    }
-
+      String ingress, String host, String requested, String bound, String running, String stopped) {
     var ports =
-        BoundPorts.of(bound, Map.of(Labels.INGRESS_PORTS, ingress, Labels.HOST_PORTS, host));
+        BoundPorts.of(
+            bindings(requested), Map.of(Labels.INGRESS_PORTS, ingress, Labels.HOST_PORTS, host));
 
-    assertThat(
-            ports.stream()
-                .map(port -> port.publishMode() + " " + port.publishedPort())
-                .collect(joining(", ")))
-        .isEqualTo(expected);
+    assertThat(text(ports.bound(bindings(bound)))).isEqualTo(running);
+    assertThat(text(ports.fixed())).isEqualTo(stopped);
+  }
+
+  private static Ports bindings(String text) {
+    var ports = new Ports();
+    ports.bind(ExposedPort.tcp(443), null);
+    for (var binding : text.split(" ", -1)) {
+      var parts = binding.split("=", 2);
+      ports.bind(ExposedPort.tcp(80), new Ports.Binding(parts[0], parts[1]));
+    }
+    return ports;
+  }
+
+  private static String text(List<PortConfig> ports) {
+    return ports.stream()
+        .map(port -> port.publishMode() + " " + port.publishedPort())
+        .collect(joining(", "));
   }
 }

@@ -32,7 +32,7 @@ class SelinuxRequestTest {
     var command =
         new CreateContainerCmdImpl(_ -> new CreateContainerResponse(), new AuthConfig(), "image");
     return Objects.requireNonNull(
-        new ContainerRequest(task, "swarm", NodeDescription.UNKNOWN, hasSelinux)
+        new ContainerRequest(task, "swarm", NodeDescription.UNKNOWN, hasSelinux, List.of())
             .fill(command)
             .getHostConfig());
   }

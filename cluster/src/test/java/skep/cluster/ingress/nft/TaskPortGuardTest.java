@@ -18,7 +18,7 @@ class TaskPortGuardTest {
           new TreeSet<>(List.of("192.0.2.1", "192.0.2.2", "fd00:0:0:0:0:0:0:1")));
 
   @Test
-  void only_what_opens_a_connection_to_a_task_port_is_checked() {
+  void every_inbound_packet_to_a_task_port_is_checked() {
     assertThat(RULES)
         .contains(
             "add element inet skep nodes4 { 192.0.2.1, 192.0.2.2 }",
@@ -26,12 +26,25 @@ class TaskPortGuardTest {
             "add element inet skep task_ports { tcp . 32768, udp . 32769 }")
         .containsSubsequence(
             "iif lo accept",
-            "ct state != new accept",
+            "ct direction reply accept",
             "fib daddr type != local accept",
-            "iifname \"skepports\" meta l4proto . th dport != @task_ports drop",
+            "iifname \"skepports\" ct state new meta l4proto . th dport != @task_ports drop",
             "th dport != @task_ports accept",
             "ip saddr @nodes4 accept",
-            "guard drop");
+            "guard drop")
+        .doesNotContain("established accept", "!= new accept");
+  }
+
+  @Test
+  void the_nodes_in_the_kernel_stay_while_the_list_is_unknown() {
+    var rules =
+        TaskPortGuard.rules(new TreeSet<>(List.of(PublishedPort.tcp(32768))), new TreeSet<>());
+
+    assertThat(rules)
+        .contains("tcp . 32768", "guard drop")
+        .doesNotContain("flush set inet skep nodes");
+    assertThat(RULES)
+        .containsSubsequence("flush set inet skep nodes4", "add element inet skep nodes4");
   }
 
   @Test
