@@ -165,12 +165,6 @@ final class AssignedTask {
     hostPorts = List.copyOf(ports);
   }
 
-  boolean awaitsContainer() {
-    return seen.status().state() == TaskState.PREPARING
-        && seen.container().isEmpty()
-        && !isLeaving();
-  }
-
   /// Counts a start that its host ports have held back, and returns whether to try again. A
   /// container that has run waits without a limit, because a replacement would lose its files.
   boolean retriesHeldStart() {

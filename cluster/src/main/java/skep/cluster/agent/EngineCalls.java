@@ -1,8 +1,6 @@
 package skep.cluster.agent;
 
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -10,8 +8,6 @@ import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.overlay.Overlay;
-import skep.model.PortConfig;
-import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.text.Failures;
 
@@ -30,15 +26,11 @@ final class EngineCalls {
   /// Finds the id of the container whose network namespace a task shares, if the task shares one.
   private final Function<Task, Optional<String>> networkOwner;
 
-  private final Function<Task, List<PortConfig>> hostPorts;
-
   EngineCalls(
       Engine engine,
       Overlay overlay,
       MountPreparer files,
-      Function<Task, Optional<String>> networkOwner,
-      Function<Task, List<PortConfig>> hostPorts) {
-    this.hostPorts = hostPorts;
+      Function<Task, Optional<String>> networkOwner) {
     this.networkOwner = networkOwner;
     this.files = files;
     this.engine = engine;
@@ -53,11 +45,11 @@ final class EngineCalls {
   /// Makes the engine calls for an operation. The returned change records the result and resets the
   /// task's retry back-off.
   ///
-  /// @param fileData the contents of the task's secrets and configs, by version id
+  /// @param subject the operation's task, which is read before this method returns
   /// @param progress receives progress messages during a pull, on any thread
   CompletableFuture<Change> call(
-      EngineOperation operation, SortedMap<String, FileSpec> fileData, Consumer<String> progress) {
-    return callEngine(operation, fileData, progress)
+      EngineOperation operation, AssignedTask subject, Consumer<String> progress) {
+    return callEngine(operation, subject, progress)
         .thenApply(change ->
             task -> {
               task.succeeded();
@@ -66,7 +58,9 @@ final class EngineCalls {
   }
 
   private CompletableFuture<Change> callEngine(
-      EngineOperation operation, SortedMap<String, FileSpec> fileData, Consumer<String> progress) {
+      EngineOperation operation, AssignedTask subject, Consumer<String> progress) {
+    var fileData = subject.fileData();
+    var hostPorts = subject.hostPorts();
     return switch (operation) {
       case EngineOperation.Pull(var task) ->
           engine
@@ -78,9 +72,7 @@ final class EngineCalls {
               .apply(task)
               .map(owner -> CompletableFuture.completedFuture(TaskNetworks.of(owner)))
               .orElseGet(() -> overlay.join(task))
-              .thenCombine(
-                  CompletableFuture.completedFuture(hostPorts.apply(task)),
-                  TaskNetworks::withHostPorts)
+              .thenApply(networks -> networks.withHostPorts(hostPorts))
               .thenCompose(networks -> engine.create(files.localized(task), networks, fileData))
               .thenApply(created -> target -> target.see(target.seen().withContainer(created)));
       case EngineOperation.Start(var id) -> engine.start(id).thenApply(_ -> AssignedTask::started);

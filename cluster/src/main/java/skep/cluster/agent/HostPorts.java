@@ -24,6 +24,10 @@ import skep.model.PortConfig;
 /// - They count down from a random number near the top. So they rarely meet Docker's own, which
 ///   count up from the bottom, or an ended task's number that an outdated table still names.
 final class HostPorts {
+  private static final String TAKEN = "host port %s is in use; `ss -tuanp` shows by what";
+  private static final String UNGUARDED =
+      "cannot guard its host port: %s; the node needs nftables, as a package and in its kernel";
+
   private final Ingress ingress;
   private final IngressSubscriber subscriber;
   private final RandomGenerator random;
@@ -47,17 +51,14 @@ final class HostPorts {
   ///
   /// @throws EngineException if the range has no free port
   void reserve(AssignedTask task, Collection<AssignedTask> all) {
-    if (!task.hostPorts().isEmpty() && takenPort(task.hostPorts()).isEmpty()) {
-      return;
-    }
     var range = ingress.hostPortRange();
-    if (range.isEmpty()) {
+    if (range.isEmpty() || (!task.hostPorts().isEmpty() && takenPort(task).isEmpty())) {
       return;
     }
     var used = portsOf(all);
     task.reserve(choose(task, range.get(), used));
     for (var other : all) {
-      if (other.hostPorts().isEmpty() && other.awaitsContainer()) {
+      if (other.hostPorts().isEmpty() && other.seen().container().isEmpty() && !other.isLeaving()) {
         other.reserve(choose(other, range.get(), used));
       }
     }
@@ -68,20 +69,15 @@ final class HostPorts {
   /// empty once its ports are guarded. A taken port is found here and not by the start, because
   /// Docker may detach a container from its network when it cannot bind a port.
   CompletableFuture<Optional<String>> checkStart(AssignedTask task) {
-    var taken = takenPort(task.hostPorts());
+    var taken = takenPort(task);
     if (task.hostPorts().isEmpty() || taken.isPresent()) {
-      return CompletableFuture.completedFuture(
-          taken.map(
-              "host port %s is in use on the node; `ss -tuanp` there shows by what"::formatted));
+      return CompletableFuture.completedFuture(taken.map(TAKEN::formatted));
     }
-    var text =
-        "cannot guard its host port: %s; install nftables on the node, with a kernel that"
-            + " supports it";
-    return subscriber.guard().thenApply(problem -> problem.map(text::formatted));
+    return subscriber.guard().thenApply(problem -> problem.map(UNGUARDED::formatted));
   }
 
-  private Optional<PublishedPort> takenPort(List<PortConfig> ports) {
-    return ports.stream().map(HostPorts::onHost).filter(it -> !ingress.isFree(it)).findFirst();
+  private Optional<PublishedPort> takenPort(AssignedTask task) {
+    return portsOf(List.of(task)).stream().filter(it -> !ingress.isFree(it)).findFirst();
   }
 
   /// Returns one port for each target, even if the target is published several times.
@@ -115,11 +111,10 @@ final class HostPorts {
 
   private static SortedSet<PublishedPort> portsOf(Collection<AssignedTask> all) {
     var ports = new TreeSet<PublishedPort>();
-    all.forEach(task -> task.hostPorts().forEach(port -> ports.add(onHost(port))));
+    for (var task : all) {
+      task.hostPorts()
+          .forEach(it -> ports.add(new PublishedPort(it.publishedPort(), it.protocol())));
+    }
     return ports;
-  }
-
-  private static PublishedPort onHost(PortConfig port) {
-    return new PublishedPort(port.publishedPort(), port.protocol());
   }
 }

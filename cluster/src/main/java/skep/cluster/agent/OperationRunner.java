@@ -2,9 +2,7 @@ package skep.cluster.agent;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -79,12 +77,7 @@ final class OperationRunner {
       ResultHandler resultHandler) {
     this.loop = loop;
     this.calls =
-        new EngineCalls(
-            engine,
-            overlay,
-            files,
-            task -> NetworkOwner.container(task, tasks),
-            task -> Objects.requireNonNull(tasks.get(task.id())).hostPorts());
+        new EngineCalls(engine, overlay, files, task -> NetworkOwner.container(task, tasks));
     this.volumes = volumes;
     this.files = files;
     this.logs = logs;
@@ -145,11 +138,11 @@ final class OperationRunner {
       AssignedTask task, EngineOperation operation, boolean isClearing) {
     if (operation instanceof EngineOperation.Remove && !isClearing) {
       return logs.save(task.container().orElseThrow())
-          .thenCompose(_ -> calls.call(operation, Collections.emptySortedMap(), _ -> {}));
+          .thenCompose(_ -> calls.call(operation, task, _ -> {}));
     }
     if (!(operation instanceof EngineOperation.Create
         || operation instanceof EngineOperation.Start)) {
-      return calls.call(operation, task.fileData(), progressListener(task, operation));
+      return calls.call(operation, task, progressListener(task, operation));
     }
     return volumes
         .check(task.mounts())
@@ -176,12 +169,12 @@ final class OperationRunner {
       AssignedTask task, EngineOperation operation) {
     if (operation instanceof EngineOperation.Create) {
       hostPorts.reserve(task, tasks.values());
-      return calls.call(operation, task.fileData(), _ -> {});
+      return calls.call(operation, task, _ -> {});
     }
     return onLoop(hostPorts.checkStart(task))
         .thenCompose(problem ->
             problem.isEmpty()
-                ? calls.call(operation, task.fileData(), _ -> {})
+                ? calls.call(operation, task, _ -> {})
                 : CompletableFuture.completedFuture(
                     target -> holdStart(target, operation, problem.get())));
   }

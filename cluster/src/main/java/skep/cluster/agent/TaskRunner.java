@@ -575,9 +575,7 @@ final class TaskRunner {
     if (task.isForgettable() && hasListed) {
       task.retryNow();
       tasks.remove(task.id());
-      if (!task.hostPorts().isEmpty()) {
-        hostPorts.guard(tasks.values());
-      }
+      hostPorts.guard(tasks.values());
       notifyIfCleared();
     }
   }

@@ -180,7 +180,7 @@ class HostPortsTest extends AgentFixture {
     managers.assign(Tasks.assigned("plain", "nginx:1"));
 
     assertThat(await("t1", TaskState.FAILED).err())
-        .contains("cannot guard its host port: nft: not found; install nftables");
+        .contains("cannot guard its host port: nft: not found; the node needs nftables");
     assertThat(phase("t1")).contains(Phase.CREATED);
     assertThat(phase("plain")).contains(Phase.RUNNING);
     assertThat(phase("old")).contains(Phase.RUNNING);
@@ -231,7 +231,7 @@ class HostPortsTest extends AgentFixture {
     managers.assign(web("t2"));
 
     await("t2", TaskState.REJECTED);
-    assertThat(inKernel.taskPorts()).containsExactly(PublishedPort.tcp(port));
+    await(() -> inKernel.taskPorts().equals(Set.of(PublishedPort.tcp(port))));
   }
 
   @Test

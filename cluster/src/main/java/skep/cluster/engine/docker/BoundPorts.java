@@ -37,10 +37,8 @@ record BoundPorts(List<String> ingress, List<String> host, List<PortConfig> fixe
     }
     return bound.getBindings().entrySet().stream()
         .filter(target -> target.getValue() != null)
-        .flatMap(target ->
-            ports(
-                target.getKey(),
-                Stream.of(target.getValue()).filter(it -> number(it) > 0).toList()))
+        .flatMap(target -> ports(target.getKey(), List.of(target.getValue())))
+        .filter(port -> port.publishedPort() > 0)
         .sorted(Comparator.comparing(PortConfig::target).thenComparing(PortConfig::isHostMode))
         .distinct()
         .toList();
@@ -68,8 +66,7 @@ record BoundPorts(List<String> ingress, List<String> host, List<PortConfig> fixe
     }
     if (!fixed.isEmpty()) {
       return fixed.stream()
-          .anyMatch(
-              it -> it.target().equals(target.toString()) && it.publishedPort() == number(binding));
+          .anyMatch(it -> it.published().equals(number(binding) + "/" + target.getProtocol()));
     }
     return !isAskedFor(target, 0)
         || all.stream()

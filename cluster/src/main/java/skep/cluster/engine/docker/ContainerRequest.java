@@ -463,25 +463,18 @@ record ContainerRequest(
     var bindings = new ArrayList<PortBinding>();
     var bound = new TreeSet<String>();
     for (var port : task.endpoint().ports()) {
-      if (port.isHostMode() || bound.add(port.target())) {
+      if (port.isHostMode()) {
         bindings.addAll(bindings(port));
+      } else if (bound.add(port.target())) {
+        var chosen = hostPorts.stream().filter(it -> it.target().equals(port.target())).findFirst();
+        bindings.addAll(bindings(chosen.orElse(port.withPublishedPort(0))));
       }
     }
     return bindings;
   }
 
-  private List<PortBinding> bindings(PortConfig port) {
-    var given =
-        port.isHostMode()
-            ? Stream.of(port)
-            : hostPorts.stream().filter(it -> it.target().equals(port.target()));
-    var number =
-        given
-            .map(PortConfig::publishedPort)
-            .filter(it -> it > 0)
-            .map(String::valueOf)
-            .findFirst()
-            .orElse(null);
+  private static List<PortBinding> bindings(PortConfig port) {
+    var number = port.publishedPort() > 0 ? String.valueOf(port.publishedPort()) : null;
     var addresses =
         port.isHostMode() && !port.hostIps().isEmpty()
             ? port.hostIps().stream().map(ip -> new Ports.Binding(ip, number))

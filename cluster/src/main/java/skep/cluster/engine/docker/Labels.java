@@ -25,7 +25,7 @@ final class Labels {
   /// Id of the swarm that has made a scratch container. It has no other label of skep.
   static final String SCRATCH_OF = "skep.scratch-of";
 
-  /// Target ports with an automatically chosen host port for the ingress, `80/tcp,53/udp`.
+  /// Target ports with a host port for the ingress, `80/tcp,53/udp`.
   static final String INGRESS_PORTS = "skep.ingress.ports";
 
   /// Ports published in host mode, `8080:80/tcp,0:53/udp`; 0 is chosen automatically.
