@@ -86,7 +86,8 @@ class HostPortsTest extends AgentFixture {
   }
 
   @BeforeEach
-  @SuppressWarnings("unchecked") // The gate's results have no types.
+  // The gate's results have no types, and it returns the futures to its caller.
+  @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"})
   void start() {
     rules.put(
         "create",
