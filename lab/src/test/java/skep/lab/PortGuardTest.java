@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,17 @@ final class PortGuardTest {
   private static final int ROUNDS = Integer.getInteger("skep.rounds", 3);
 
   private record Attempts(int all, int connected) {}
+
+  @AfterEach
+  void removeService(Skep skep) {
+    skep.run(1, "service", "rm", "web");
+    for (int host : List.of(1, 2)) {
+      Await.within(
+          Skep.SOON,
+          "the containers are gone",
+          () -> skep.shell(host, "docker ps -aq").ok().isBlank());
+    }
+  }
 
   @Test
   void a_guarded_port_stays_closed_while_nodes_join_and_leave(Skep skep) {
