@@ -181,7 +181,7 @@ final class PortGuardTest {
           () ->
               skep.ok(1, "service", "ps", "--no-trunc", "web")
                   .contains("starting container failed: cannot guard its host port: "));
-      System.out.println(skep.ok(1, "service", "ps", "--no-trunc", "web"));
+
       assertThat(skep.shell(2, "docker ps -a --format '{{.State}}'").ok().strip())
           .isEqualTo("created");
     } finally {

@@ -180,12 +180,11 @@ final class OperationRunner {
   }
 
   private void holdStart(AssignedTask task, EngineOperation start, String problem) {
-    var error = EngineException.refused(problem);
     if (task.retriesHeldStart()) {
       task.see(task.seen().withVolumeProblem(TaskReason.of(CauseKind.OTHER, problem)));
-      scheduleRetry(task, start, error);
+      task.retryLater(loop, () -> advance.accept(task));
     } else {
-      handleFailure(task, start, error);
+      handleFailure(task, start, EngineException.refused(problem));
     }
   }
 

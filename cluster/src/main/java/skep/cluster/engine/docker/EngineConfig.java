@@ -47,7 +47,7 @@ final class EngineConfig extends DockerClientConfigDelegate {
   private abstract static class ContainerRules {
     @SuppressWarnings("unused") // Jackson reads only its annotations.
     @JsonProperty("HostConfig")
-    @JsonIncludeProperties({"NetworkMode", "Sysctls"})
+    @JsonIncludeProperties({"NetworkMode", "PortBindings", "Sysctls"})
     @Nullable HostConfig hostConfig;
   }
 

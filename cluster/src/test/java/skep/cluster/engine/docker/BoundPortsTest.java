@@ -3,10 +3,14 @@ package skep.cluster.engine.docker;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.Ports;
+import com.github.dockerjava.core.DefaultDockerClientConfig;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.PortConfig;
@@ -35,6 +39,21 @@ class BoundPortsTest {
 
     assertThat(text(ports.bound(bindings(bound)))).isEqualTo(running);
     assertThat(text(ports.fixed())).isEqualTo(stopped);
+  }
+
+  @Test
+  void a_container_that_does_not_run_reports_its_fixed_port() throws IOException {
+    var json =
+        """
+        {"Id": "c1", "State": {"Status": "created"},
+         "Config": {"Labels": {"skep.ingress.ports": "80/tcp"}},
+         "HostConfig": {"PortBindings": {"80/tcp": [{"HostIp": "", "HostPort": "60001"}]}},
+         "NetworkSettings": {"Ports": {}}}
+        """;
+    var config = new EngineConfig(DefaultDockerClientConfig.createDefaultConfigBuilder().build());
+    var detail = config.getObjectMapper().readValue(json, InspectContainerResponse.class);
+
+    assertThat(text(DockerResponses.container(detail).ports())).isEqualTo("ingress 60001");
   }
 
   private static Ports bindings(String text) {
