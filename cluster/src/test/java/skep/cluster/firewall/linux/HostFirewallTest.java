@@ -124,7 +124,8 @@ class HostFirewallTest {
     "allow tcp 8080 0.0.0.0/0 any 203.0.113.0/24 in, '', false",
     "allow tcp 8080 0.0.0.0/0 any 203.0.113.0/24 in, unreadable, true",
     "allow any any 0.0.0.0/0 any 203.0.113.0/24 in, '', true",
-    "allow tcp 8080 0.0.0.0/0 any 0.0.0.0/0 in, '', true",
+    "allow tcp 8080 0.0.0.0/0 any 0.0.0.0/0 in, '', false",
+    "allow tcp 1:65535 0.0.0.0/0 any 0.0.0.0/0 in, '', true",
     "deny tcp 8080 0.0.0.0/0 any 0.0.0.0/0 in, '', true"
   })
   void a_confined_port_leaves_loopback_only_for_the_owners_clients(

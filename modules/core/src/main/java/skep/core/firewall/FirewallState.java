@@ -63,15 +63,14 @@ public record FirewallState(
     return table.withRoutes(
         table.routes().stream()
             .map(it ->
-                it.options().isConfined() && isRestricted(it.published())
+                it.options().isConfined() && isAllowedByOwner(it.published())
                     ? it.withOptions(it.options().asRequested())
                     : it)
             .toList());
   }
 
-  private boolean isRestricted(PublishedPort port) {
-    return error.isEmpty()
-        && rules.filter(it -> it.access(port).kind() == PortAccess.Kind.RESTRICTED).isPresent();
+  private boolean isAllowedByOwner(PublishedPort port) {
+    return error.isEmpty() && rules.filter(it -> it.isAllowedByOwner(port)).isPresent();
   }
 
   /// Whether every client may reach the port. Only then may the kernel forward it to tasks, since

@@ -83,7 +83,7 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
       case OPEN -> "neither ufw nor firewalld protects it";
       case UNKNOWN -> "skep does not know whether a firewall protects it";
       case CLOSED -> "the firewall blocks it";
-      case RESTRICTED -> "your own rule restricts it";
+      case RESTRICTED -> "your own rule decides about it";
     };
   }
 
