@@ -41,7 +41,8 @@ public interface Admission {
     return Optional.empty();
   }
 
-  /// Admits a new node in the role that its token determines.
+  /// Admits a new node in the role that its token determines. For a second node, it briefly blocks
+  /// to test this host's WireGuard.
   ///
   /// @param client address of the host that joins; empty when unknown
   CompletableFuture<JoinResponse> join(JoinAsk ask, String client);
@@ -94,6 +95,7 @@ public interface Admission {
   /// @param advertiseAddr `host:port` where other nodes can dial the new one
   /// @param level the new node's {@link Feature} level
   /// @param hostId the same in each join of one host
+  /// @param canEncrypt whether the host has WireGuard; absent from 0.10.0, whose hosts are admitted
   @Json
   record JoinAsk(
       @Json.Property("Token") String token,
@@ -101,13 +103,15 @@ public interface Admission {
       @Json.Property("Availability") Optional<Availability> availability,
       @Json.Property("AdvertiseAddr") String advertiseAddr,
       @Json.Property("SkepLevel") int level,
-      @Json.Property("SkepHostID") Optional<String> hostId) {
+      @Json.Property("SkepHostID") Optional<String> hostId,
+      @Json.Property("SkepCanEncrypt") Optional<Boolean> canEncrypt) {
 
     public JoinAsk {
       token = Fields.text(token);
       csrPem = Fields.text(csrPem);
       availability = Fields.option(availability);
       hostId = Fields.option(hostId);
+      canEncrypt = Fields.option(canEncrypt);
       advertiseAddr = Fields.text(advertiseAddr);
     }
 

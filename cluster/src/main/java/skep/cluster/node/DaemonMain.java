@@ -31,6 +31,7 @@ import skep.cluster.node.process.ResolverProcess;
 import skep.cluster.node.state.NodeSettings;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.overlay.linux.LinuxOverlay;
+import skep.cluster.overlay.linux.WireGuardSupport;
 import skep.cluster.transport.WebSocketConnector;
 import skep.ingress.log.DaemonLog;
 import skep.ingress.table.IngressTable;
@@ -108,7 +109,8 @@ public final class DaemonMain {
             CaConfig.MIN_EXPIRY,
             commands,
             () -> proxy.ifPresent(ProxyProcess::drainAll),
-            Optional.of(copier));
+            Optional.of(copier),
+            () -> !System.getProperty("os.name").equals("Linux") || WireGuardSupport.isPresent());
     var stopped = new CompletableFuture<String>();
     var started = new CompletableFuture<Optional<Daemon>>();
     // A daemon that begins serves the published ports before all else, so it must end in order,

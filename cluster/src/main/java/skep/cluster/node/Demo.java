@@ -323,7 +323,8 @@ public final class Demo implements AutoCloseable {
             CaConfig.MIN_EXPIRY,
             commands,
             () -> {},
-            Optional.empty()));
+            Optional.empty(),
+            () -> true));
     var daemon = new Daemon(settings.getLast());
     daemons.add(daemon);
     return daemon;

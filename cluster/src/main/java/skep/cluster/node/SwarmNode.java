@@ -163,7 +163,12 @@ final class SwarmNode implements NodeControl, AutoCloseable {
       member.requireOutside();
       member.setCondition(LocalState.PENDING, "");
       try {
-        var joined = Joining.join(request, Addresses.ofThisHost(), directory.hostId());
+        var joined =
+            Joining.join(
+                request,
+                Addresses.ofThisHost(),
+                directory.hostId(),
+                settings.canEncrypt().getAsBoolean());
         if (joined.saved().isManager()) {
           new OlderManagers(joined.identity(), joined.saved()).checkJoin();
         }

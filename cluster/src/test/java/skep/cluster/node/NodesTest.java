@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -67,8 +68,12 @@ abstract class NodesTest {
                 CaConfig.MIN_EXPIRY,
                 CommandHandler.NONE,
                 () -> {},
-                Optional.empty())));
+                Optional.empty(),
+                () -> !withoutWireGuard.contains(name))));
   }
+
+  /// Names of the hosts that cannot encrypt.
+  final Set<String> withoutWireGuard = ConcurrentHashMap.newKeySet();
 
   /// Starts closed daemons as after a reboot: their volumes are there, and their containers exited.
   void boot(String... names) throws IOException {

@@ -78,7 +78,13 @@ final class OlderProgramsTest extends NodesTest {
     var csr = NodeKey.generate(random).csrPem(random);
     var ask =
         new JoinAsk(
-            tokens().worker(), csr, Optional.empty(), "127.0.0.1:1", OLD_LEVEL, Optional.empty());
+            tokens().worker(),
+            csr,
+            Optional.empty(),
+            "127.0.0.1:1",
+            OLD_LEVEL,
+            Optional.empty(),
+            Optional.empty());
 
     try (var client = new JoinClient(SwarmTls.fetchingRoot(), Await.LIMIT)) {
       assertThatThrownBy(() -> client.join(address("m1"), ask).join())
@@ -155,7 +161,8 @@ final class OlderProgramsTest extends NodesTest {
             new JoinRequest(
                 own, own, List.of(address("m1")), tokens().manager(), Optional.empty(), ""),
             Addresses.ofThisHost(),
-            directory.hostId());
+            directory.hostId(),
+            true);
     joined.identity().save(directory.certificates(), directory.newKeys());
     joined.saved().save(directory.path());
     writeLog("m2", OLD_LEVEL, olderObjects());

@@ -56,7 +56,7 @@ public final class SimulatedAgents {
   private static void start(String hostname, String manager, String token) throws IOException {
     var request =
         new JoinRequest("0.0.0.0:2377", "", List.of(manager), token, Optional.empty(), "");
-    var joined = Joining.join(request, Addresses.ofThisHost(), hostname);
+    var joined = Joining.join(request, Addresses.ofThisHost(), hostname, true);
     var identity = joined.identity();
     var tls = new SwarmTls(identity, _ -> false, InstantSource.system());
     var loop = new ThreadLoop(hostname, _ -> System.exit(1));

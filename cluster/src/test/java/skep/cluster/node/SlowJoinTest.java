@@ -68,7 +68,7 @@ class SlowJoinTest {
       for (var host : List.of("w1", "w2")) {
         // The host never stores this response, as after a power cut.
         var state = new StateDirectory(path(host));
-        var lost = Joining.join(request, Addresses.ofThisHost(), state.hostId());
+        var lost = Joining.join(request, Addresses.ofThisHost(), state.hostId(), true);
         state.forget();
         hosts.add(
             leader.state().node(lost.identity().nodeId()).orElseThrow().hostId().orElseThrow());

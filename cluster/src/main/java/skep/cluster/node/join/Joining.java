@@ -53,7 +53,8 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   /// @param hostId lets the swarm recognize an earlier join of this host that was interrupted
   /// @throws ControlException when the swarm refuses or an address is invalid
   /// @throws IOException when no manager can be reached
-  public static Joining join(JoinRequest request, Addresses addresses, String hostId)
+  public static Joining join(
+      JoinRequest request, Addresses addresses, String hostId, boolean canEncrypt)
       throws IOException {
     if (request.remoteAddrs().isEmpty()) {
       throw new ControlException(Kind.INVALID, "at least 1 RemoteAddr is required to join");
@@ -77,7 +78,8 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
                 request.availability(),
                 advertise.toString(),
                 Feature.LEVEL,
-                Optional.of(hostId));
+                Optional.of(hostId),
+                Optional.of(canEncrypt));
         var response = ask(manager.toString(), token, ask);
         var joined = member(key, response, listen, advertise);
         return new Joining(

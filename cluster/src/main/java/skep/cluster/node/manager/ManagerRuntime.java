@@ -335,7 +335,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
         address.port(),
         wiring.tls().welcoming(Set.of(NodeRole.WORKER, NodeRole.MANAGER)),
         new NodeServer.Routes(
-            new SwarmAdmission(this, wiring.tls()),
+            new SwarmAdmission(this, wiring.tls(), wiring.settings().canEncrypt()),
             wiring.api(),
             reports,
             reverseCalls,

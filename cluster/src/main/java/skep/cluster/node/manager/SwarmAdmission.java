@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import skep.cluster.api.Admission;
 import skep.cluster.api.Greeting;
@@ -43,6 +44,7 @@ import skep.model.Node.NodeStatus;
 import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.RootKey;
+import skep.model.TunnelUse;
 import skep.protocol.model.Epoch;
 import skep.text.Hashes;
 
@@ -57,8 +59,10 @@ public final class SwarmAdmission implements Admission {
 
   private final ManagerRuntime manager;
   private final SwarmTls tls;
+  private final BooleanSupplier canEncrypt;
 
-  SwarmAdmission(ManagerRuntime manager, SwarmTls tls) {
+  SwarmAdmission(ManagerRuntime manager, SwarmTls tls, BooleanSupplier canEncrypt) {
+    this.canEncrypt = canEncrypt;
     this.manager = manager;
     this.tls = tls;
   }
@@ -121,6 +125,7 @@ public final class SwarmAdmission implements Admission {
     try {
       var cluster = cluster(manager.state());
       var role = role(cluster, ask.token());
+      requireEncryption(cluster, ask);
       var nodeId = new RandomIds(RANDOM).get();
       var certificate = sign(ask.csrPem(), new PeerIdentity(nodeId, role, cluster.id()));
       // The hash has a fixed size, whatever the host has sent.
@@ -136,6 +141,30 @@ public final class SwarmAdmission implements Admission {
     } catch (ControlException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /// A swarm of one node has needed no WireGuard so far, and that node is this leader.
+  private void requireEncryption(Cluster cluster, JoinAsk ask) {
+    if (!cluster.tunnelUse().includes(TunnelUse.PORTS)
+        || !cluster.spec().wantedTunnelUse().includes(TunnelUse.PORTS)) {
+      return;
+    }
+    if (!ask.canEncrypt().orElse(true)) {
+      throw withoutWireGuard(cluster, "the joining host");
+    }
+    var nodes = manager.state().nodes().values();
+    if (nodes.size() == 1 && !canEncrypt.getAsBoolean()) {
+      throw withoutWireGuard(cluster, "its only node " + nodes.iterator().next().hostname());
+    }
+  }
+
+  private static ControlException withoutWireGuard(Cluster cluster, String host) {
+    var ports = cluster.spec().encryptPorts().orElse(false) ? " --encrypt-ports=false" : "";
+    return new ControlException(
+        Kind.INVALID,
+        ("the swarm encrypts traffic between its nodes, but %s has no WireGuard: install the package wireguard-tools there, and wireguard-go if its kernel lacks the module, "
+                + "or run `skep swarm update --encrypt=false%s` on a manager")
+            .formatted(host, ports));
   }
 
   @Override

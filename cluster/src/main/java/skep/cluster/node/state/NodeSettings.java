@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import skep.client.DaemonDialer;
 import skep.cluster.agent.Ingress;
@@ -34,6 +35,8 @@ import skep.model.ClusterSpec.CaConfig;
 /// @param onOutside ends the processes that outlive a daemon; called when the node starts in no
 ///   swarm, or has forgotten its swarm
 /// @param copier connects to the copier process; without one, copies of volumes have no files
+/// @param canEncrypt tests whether the host has WireGuard; always true for a node that builds no
+///   real networks
 @RecordBuilder
 public record NodeSettings(
     Path state,
@@ -47,7 +50,8 @@ public record NodeSettings(
     Duration minCertExpiry,
     CommandHandler commands,
     Runnable onOutside,
-    Optional<DaemonDialer> copier)
+    Optional<DaemonDialer> copier,
+    BooleanSupplier canEncrypt)
     implements NodeSettingsBuilder.With {
 
   /// Without overlay networks and without an engine that answers requests itself.
@@ -70,7 +74,8 @@ public record NodeSettings(
         CaConfig.MIN_EXPIRY,
         CommandHandler.NONE,
         () -> {},
-        Optional.empty());
+        Optional.empty(),
+        () -> true);
   }
 
   /// The daemon's socket: `SKEP_HOST` (`unix:///path`), else `/run/skep/skep.sock`.

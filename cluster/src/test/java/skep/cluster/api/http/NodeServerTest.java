@@ -46,7 +46,8 @@ class NodeServerTest {
   }
 
   private static JoinAsk ask(String token) {
-    return new JoinAsk(token, "csr", Optional.empty(), "10.0.0.9:2377", 0, Optional.empty());
+    return new JoinAsk(
+        token, "csr", Optional.empty(), "10.0.0.9:2377", 0, Optional.empty(), Optional.empty());
   }
 
   @Test

@@ -25,7 +25,7 @@ class JoiningTest {
           new JoinRequest("0.0.0.0:2377", "", List.of(manager), token, Optional.empty(), "");
 
       assertThatIOException()
-          .isThrownBy(() -> Joining.join(request, new Addresses(List.of()), "host"))
+          .isThrownBy(() -> Joining.join(request, new Addresses(List.of()), "host", true))
           .withMessageContainingAll(manager, "refused", "firewall")
           .withMessageNotContaining("Exception");
     }
