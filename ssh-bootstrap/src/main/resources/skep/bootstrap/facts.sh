@@ -1,37 +1,4 @@
-# Looks at a host and changes nothing. Prints `key=value` lines, keys sorted by nobody.
-say() { printf '%s=%s\n' "$1" "$2"; }
-have() { command -v "$1" >/dev/null 2>&1; }
-
-say clock "$(date +%s.%N)"
-# cloud-init writes the result after its last stage. This comes first, so that the other facts are newer.
-[ -e /run/cloud-init/status.json ] && [ ! -e /run/cloud-init/result.json ] && say busy cloud-init
-say user "$(id -un)"
-say uid "$(id -u)"
-say hostname "$(uname -n)"
-say kernel "$(uname -s)"
-say arch "$(uname -m)"
-say release "$(uname -r)"
-[ -r /etc/os-release ] && (. /etc/os-release && say os "${ID:-linux}$(printf %s "${VERSION_ID:-}" | cut -d. -f1)")
-# musl can be installed beside glibc
-if ! getconf GNU_LIBC_VERSION >/dev/null 2>&1 && ls /lib/ld-musl-* >/dev/null 2>&1; then say libc musl; else say libc glibc; fi
-if [ -d /run/systemd/system ]; then say init systemd
-elif have openrc-run; then say init openrc
-elif have update-rc.d || have chkconfig; then say init sysv
-else say init none; fi
-for p in apt-get dnf yum zypper apk pacman; do if have $p; then say packages ${p%-get}; break; fi; done
-for inode in $(stat -c %i /var/lib/dpkg/lock-frontend /var/lib/apt/lists/lock 2>/dev/null); do
-  grep -qs ":$inode " /proc/locks && say busy apt
-done
-for p in docker ip bridge nft nsenter sysctl tar gzip rsync restic; do have $p || say missing $p; done
-
-if [ "$(id -u)" = 0 ]; then sudo=root
-elif ! have sudo; then sudo=none
-elif sudo -n true 2>/dev/null; then sudo=passwordless
-else sudo=password; fi
-say sudo $sudo
-# Runs a command as root if that takes no password, and fails otherwise.
-as_root() { case $sudo in root) "$@" ;; passwordless) sudo -n "$@" ;; *) false ;; esac; }
-
+# Looks at a host and changes nothing. Follows platform-facts.sh, and prints `key=value` lines as it does.
 say cpus "$(getconf _NPROCESSORS_ONLN 2>/dev/null || nproc 2>/dev/null || echo 0)"
 say memory_kb "$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"
 disk_of() { d=$1; while [ ! -d "$d" ]; do d=${d%/*}; d=${d:-/}; done; df "$2" "$d" 2>/dev/null; }

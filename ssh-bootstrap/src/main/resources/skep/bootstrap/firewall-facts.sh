@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Prints which firewall is active, also for a user who is not root. Changes nothing.
-# Follows facts.sh, which defines as_root.
+# Follows platform-facts.sh, which defines as_root.
 if command -v ufw >/dev/null && grep -qis '^ENABLED=.\{0,1\}yes' /etc/ufw/ufw.conf; then
   echo skep.firewall=ufw
   # ### tuple ### ACTION PROTOCOL PORTS ... DIRECTION

@@ -48,6 +48,10 @@ public final class ManagersApi {
     return CallPath.of("swarm", "join").post(request);
   }
 
+  public static ApiWrite<String> update(long version, Value spec) {
+    return CallPath.of("swarm", "update").with("version", Long.toString(version)).post(spec);
+  }
+
   public static ApiWrite<String> leave(boolean force) {
     return CallPath.of("swarm", "leave").with("force", force).post("");
   }

@@ -19,6 +19,7 @@ import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
+import skep.bootstrap.plan.EncryptionPlan;
 import skep.bootstrap.plan.FirewallPlan;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.LeftBehind;
@@ -437,17 +438,18 @@ final class Bootstrap implements AutoCloseable {
     sights.stream().filter(sight -> chosen.contains(sight.name())).forEach(files::findDownload);
     boolean isEvenAllowed =
         !arguments.command().options().contains(HostsOptions.EVEN) || hasAllManagers();
-    var firewalls = firewalls();
+
     faults =
         new ArrayList<>(
             Preflight.faults(
                 inventory,
                 sights,
-                firewalls.relevant(tries),
+                relevantTries(),
                 files.release(),
                 isEvenAllowed || arguments.isOn("--allow-even"),
                 chosen));
-    faults.addAll(firewalls.notes());
+    faults.addAll(firewalls().notes());
+    faults.addAll(encryption().problems());
     took = Duration.between(start, context.pacer().now());
   }
 
@@ -542,7 +544,7 @@ final class Bootstrap implements AutoCloseable {
     context
         .console()
         .out()
-        .print(PreflightText.table(sights, firewalls().relevant(tries), context.console().width()));
+        .print(PreflightText.table(sights, relevantTries(), context.console().width()));
     var legend = HostNames.legend(sights);
     if (!legend.isEmpty()) {
       context.line(legend);
@@ -579,7 +581,17 @@ final class Bootstrap implements AutoCloseable {
   }
 
   BootstrapPlan plan() {
-    return firewalls().addedTo(BootstrapPlan.of(inventory, sights, files.release()).only(chosen));
+    var plan = BootstrapPlan.of(inventory, sights, files.release()).only(chosen);
+    return firewalls().addedTo(encryption().addedTo(plan));
+  }
+
+  private List<PortTry> relevantTries() {
+    return firewalls().relevant(encryption().relevant(tries));
+  }
+
+  EncryptionPlan encryption() {
+    var flag = Optional.of(HostsOptions.ENCRYPT.name()).filter(arguments::has);
+    return new EncryptionPlan(sights, chosen, flag.map(arguments::isOn));
   }
 
   private FirewallPlan firewalls() {

@@ -230,7 +230,8 @@ public final class BootstrapCommands {
   /// `--install-docker` and `--allow-even` stay, because released versions accept them.
   private static List<Option> withoutInstalling(Option... more) {
     var options = with(more);
-    options.removeAll(List.of(HostsOptions.OPEN_FIREWALL, HostsOptions.RUNTIME));
+    options.removeAll(
+        List.of(HostsOptions.OPEN_FIREWALL, HostsOptions.ENCRYPT, HostsOptions.RUNTIME));
     return options;
   }
 

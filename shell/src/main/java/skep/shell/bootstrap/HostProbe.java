@@ -240,7 +240,10 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
         facts = withMembership(facts, host);
       }
       boolean isManager = facts.skep().membership().filter(SwarmMembership::isManager).isPresent();
-      return sight.withFacts(Optional.of(facts)).withNodes(isManager ? nodes(host) : List.of());
+      return sight
+          .withFacts(Optional.of(facts))
+          .withNodes(isManager ? nodes(host) : List.of())
+          .withSwarm(isManager ? door.swarm(host) : Optional.empty());
     } catch (HostException e) {
       return sight.withTrouble(Optional.of(HostReport.Trouble.of(e)));
     }

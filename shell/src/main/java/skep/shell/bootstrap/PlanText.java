@@ -21,7 +21,7 @@ import skep.text.Value;
 final class PlanText {
   private PlanText() {}
 
-  /// One line: what is done where, and the result.
+  /// One line: what is done where, and the result. A change of the swarm's encryption follows it.
   ///
   /// @param leaving name of a host that is replaced by another; empty: none
   static String summary(
@@ -36,6 +36,8 @@ final class PlanText {
     add(parts, bootstrap, plan, "docker.install", "install Docker on ");
     add(parts, bootstrap, plan, "docker.enable", "let Docker start at boot on ");
     add(parts, bootstrap, plan, "programs.install", "install missing programs on ");
+    add(parts, bootstrap, plan, "guard.install", "install nftables on ");
+    add(parts, bootstrap, plan, "wireguard.*", "install WireGuard on ");
     add(parts, bootstrap, plan, BootstrapPlan.OPTIONAL_PROGRAMS, "install rsync or restic on ");
     var downloading =
         plan.steps().stream()
@@ -70,7 +72,7 @@ final class PlanText {
     if (!inventory.workers().isEmpty()) {
       parts.add("workers " + names(bootstrap, inventory.workers()));
     }
-    return parts.toString();
+    return parts + bootstrap.encryption().announcement(plan).map(text -> "\n" + text).orElse("");
   }
 
   /// What the plan installs and changes, in plain words, one line for each kind of change.
@@ -107,11 +109,12 @@ final class PlanText {
     };
   }
 
+  /// @param ids a regular expression for the ids of steps
   private static void add(
-      StringJoiner parts, Bootstrap bootstrap, BootstrapPlan plan, String id, String text) {
+      StringJoiner parts, Bootstrap bootstrap, BootstrapPlan plan, String ids, String text) {
     var hosts =
         plan.steps().stream()
-            .filter(step -> step.id().equals(id))
+            .filter(step -> step.id().matches(ids))
             .map(BootstrapStep::host)
             .toList();
     if (!hosts.isEmpty()) {
@@ -131,7 +134,12 @@ final class PlanText {
       FormerNodes former,
       String leaving) {
     if (bootstrap.isJson()) {
-      var all = bootstrap.json().with("Stages", json(plan));
+      var all =
+          bootstrap
+              .json()
+              .with("Stages", json(plan))
+              .withFilled(
+                  "Encryption", Value.of(bootstrap.encryption().announcement(plan).orElse("")));
       console.line(JsonText.write(all.withFilled("RemovedNodes", Value.ofTexts(former.ids()))));
     } else {
       console.out().print(of(plan, bootstrap, former, leaving));

@@ -40,6 +40,7 @@ import skep.common.VersionConflicts;
 import skep.common.VolumesApi;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
+import skep.model.ClusterSpec;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -181,13 +182,14 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public void found(RemoteHost host, Work.Found work) throws HostException {
+    var spec = Value.noFields().with("Name", "default");
     var request =
         Value.noFields()
             .with("ListenAddr", work.listen() + ":" + work.port())
             .with("AdvertiseAddr", work.advertise() + ":" + work.port())
             .withFilled("DefaultAddrPool", Value.ofTexts(work.pool().ranges()))
             .withFilled("SubnetSize", Value.of(work.pool().maskLength()))
-            .with("Spec", Value.noFields().with("Name", "default"));
+            .with("Spec", work.isEncrypted() ? spec : withEncryption(spec, false));
     enter(host, ManagersApi.init(JsonText.write(request)));
   }
 
@@ -231,6 +233,29 @@ final class SwarmOverSsh implements SwarmAdmin {
           work.labels().forEach((name, text) -> labels.put(name, Value.of(text)));
           return spec.with("Labels", new Value.Fields(labels));
         });
+  }
+
+  @Override
+  public void encrypt(RemoteHost manager, boolean isOn) throws HostException {
+    answer(() ->
+        VersionConflicts.retried(() -> {
+          var now = read(manager, ManagersApi.swarm().json());
+          return write(
+              manager,
+              ManagersApi.update(
+                  now.at("Version.Index").number(), withEncryption(now.get("Spec"), isOn)));
+        }));
+  }
+
+  private static Value withEncryption(Value spec, boolean isOn) {
+    var labels = new TreeMap<>(spec.get("Labels").fields());
+    labels.put(ClusterSpec.ENCRYPT_LABEL, Value.of(String.valueOf(isOn)));
+    return spec.with("Labels", new Value.Fields(labels));
+  }
+
+  /// The swarm as a manager has stored it, also without a quorum.
+  Optional<Cluster> swarm(RemoteHost manager) throws HostException {
+    return ask(manager, SystemApi.membership()).cluster();
   }
 
   /// A node changes by itself, most of all just after it has joined: then the edit is made again.

@@ -25,14 +25,28 @@ public final class FactsScript {
   /// Defines the shell function `docker_at_boot`.
   public static final String DOCKER_BOOT = resource("docker-boot.sh");
 
+  /// Defines the shell function `guard_error`.
+  public static final String GUARD_CHECK = resource("guard-check.sh");
+
+  private static final String PLATFORM = GUARD_CHECK + resource("platform-facts.sh");
+
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private FactsScript() {}
 
   public static Script script(boolean isRoot) {
     var text =
-        DOCKER_BOOT + resource("intact.sh") + resource("facts.sh") + resource("firewall-facts.sh");
+        PLATFORM
+            + DOCKER_BOOT
+            + resource("intact.sh")
+            + resource("facts.sh")
+            + resource("firewall-facts.sh");
     return new Script(text, isRoot, LIMIT);
+  }
+
+  /// A quick script that finds only the platform and its missing programs.
+  public static Script platformScript() {
+    return Script.asRoot(PLATFORM + "say end yes");
   }
 
   /// Reads a resource file of the program.

@@ -23,7 +23,7 @@ final class AddressChecks {
           .flatMap(facts -> address(inventory, report, facts))
           .ifPresent(problems::add);
     }
-    publicTraffic(inventory, reports).ifPresent(problems::add);
+
     var wanted = inventory.network().pool();
     reports.stream()
         .flatMap(report -> report.membership().stream())
@@ -76,37 +76,6 @@ final class AddressChecks {
   private static boolean isKnownToBeNew(HostFacts facts) {
     var skep = facts.skep();
     return skep.membership().map(known -> !known.isMember()).orElse(skep.file("socket").isEmpty());
-  }
-
-  /// The note for a run that adds a host to a swarm in which a node has a public address.
-  private static Optional<HostProblem> publicTraffic(
-      Inventory inventory, List<HostReport> reports) {
-    var hosts = new ArrayList<HostFacts>();
-    boolean isPublic = false;
-    for (var report : reports) {
-      var facts = report.facts().filter(one -> one.isMember() || isKnownToBeNew(one));
-      if (facts.isPresent()) {
-        hosts.add(facts.get());
-        isPublic |=
-            Addressing.isPublic(Addressing.of(report.entry(), facts.get(), inventory.network()));
-      }
-    }
-    if (!isPublic || hosts.size() < 2 || hosts.stream().allMatch(HostFacts::isMember)) {
-      return Optional.empty();
-    }
-    var move =
-        hosts.stream().anyMatch(HostFacts::isMember)
-            ? " and move the members there with `skep swarm readdress`"
-            : "";
-    return Optional.of(
-        new HostProblem(
-            "",
-            HostProblem.Grade.NOTE,
-            "the hosts will reach each other at public addresses, and application traffic between"
-                + " them is not encrypted by default",
-            "attach all hosts to a private network%s first; or encrypt with `skep swarm update"
-                    .formatted(move)
-                + " --encrypt-ports` and each network's `--opt encrypted`"));
   }
 
   /// Only a note: a saved inventory must not undo a later `swarm update`.

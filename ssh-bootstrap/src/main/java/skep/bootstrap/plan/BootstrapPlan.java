@@ -155,7 +155,8 @@ public record BootstrapPlan(List<Stage> stages) {
                 Addressing.listen(inventory, entry, facts.get()),
                 network.swarmPort(),
                 inventory.cluster(),
-                network.pool());
+                network.pool(),
+                true);
         seed.add(swarm(sight, "swarm.found", "create the swarm", "no host is in a swarm", found));
       } else if (!sight.isInSwarm()) {
         var join = new Work.Join(entry.role(), address, network.swarmPort());
@@ -212,6 +213,14 @@ public record BootstrapPlan(List<Stage> stages) {
       List<BootstrapStep> restarts) {
 
     void plan(Inventory inventory) {
+      // First, so that a host which cannot load the guard keeps its version.
+      if (HostPackages.lacksNft(facts) && !facts.platform().packages().isEmpty()) {
+        step(
+            "guard.install",
+            installTitle(List.of("nftables")),
+            "it guards the ports of tasks",
+            HostPackages.guardInstallation(facts.platform()));
+      }
       var missing = HostPackages.missing(facts);
       if (!missing.isEmpty()
           && inventory.docker().isInstalled()
@@ -424,6 +433,7 @@ public record BootstrapPlan(List<Stage> stages) {
       return switch (id) {
         case OPTIONAL_PROGRAMS ->
             Optional.of("moves, standby copies or backups of its volumes will fail");
+        case EncryptionPlan.MEMBER_TOOLS -> Optional.of("its node cannot encrypt traffic");
         case "docker.context" -> Optional.of("only `docker --context skep` needs it");
         default -> Optional.empty();
       };

@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostFacts;
 
 /// Commands that install Docker and the other programs of a node from a distribution's packages.
-final class HostPackages {
+public final class HostPackages {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /// Packages that `docker.io` only recommends: the client, which is separate since Debian 13, and
@@ -35,16 +36,55 @@ final class HostPackages {
   /// Only copies and backups of volumes need these.
   private static final List<String> OPTIONAL = List.of("rsync", "restic");
 
+  /// Only encryption between nodes needs these. `wireguard-go` counts as missing only on a host
+  /// without the kernel's module.
+  private static final List<String> TUNNEL = List.of("wg", "wireguard-go");
+
   private HostPackages() {}
+
+  public static List<String> missingForTunnel(HostFacts facts) {
+    return TUNNEL.stream().filter(facts.platform().missingPrograms()::contains).toList();
+  }
+
+  public static boolean lacksNft(HostFacts facts) {
+    return facts.platform().missingPrograms().contains("nft");
+  }
+
+  /// The packages of some programs, for people.
+  public static String names(HostFacts.Platform platform, List<String> programs) {
+    return programs.stream()
+        .map(program -> packageOf(platform, program))
+        .collect(Collectors.joining(" and "));
+  }
+
+  /// Where the packages for the tunnel come from, if the distribution itself lacks them.
+  static String tunnelSource(HostFacts.Platform platform) {
+    return isEnterpriseLinux(platform) && platform.os().matches("\\D+[78]")
+        ? " (wireguard-tools is in EPEL, and the kernel's module in ELRepo's kmod-wireguard)"
+        : "";
+  }
+
+  /// Installs nftables, and fails unless the kernel accepts the rules that guard the ports of
+  /// tasks.
+  static Work.Shell guardInstallation(HostFacts.Platform platform) {
+    var nft = installation(platform, List.of("nft"));
+    var check =
+        FactsScript.GUARD_CHECK
+            + "error=$(guard_error); [ -z \"$error\" ] || { echo \"%s: $error\"; exit 1; }"
+                .formatted(SoftwareChecks.NO_GUARD);
+    return new Work.Shell(check, nft.action(), check, TIMEOUT);
+  }
 
   static List<String> missingOptional(HostFacts facts) {
     return OPTIONAL.stream().filter(facts.platform().missingPrograms()::contains).toList();
   }
 
-  /// The missing programs that a node needs, except a client that comes with a missing Engine.
+  /// The missing programs that a node needs, except `nft`, which has its own step, and a client
+  /// that comes with a missing Engine.
   static List<String> missing(HostFacts facts) {
     return facts.platform().missingPrograms().stream()
-        .filter(program -> !OPTIONAL.contains(program))
+        .filter(program -> !OPTIONAL.contains(program) && !TUNNEL.contains(program))
+        .filter(program -> !program.equals("nft"))
         .filter(program -> !program.equals("docker") || facts.docker().isInstalled())
         .toList();
   }
@@ -74,6 +114,10 @@ final class HostPackages {
 
   /// skep adds no repository to a host by itself.
   private static String missingText(HostFacts.Platform platform, List<String> programs) {
+    if (TUNNEL.containsAll(programs)) {
+      return "$p is still missing (encryption needs %s%s; --encrypt=false turns it off)"
+          .formatted(names(platform, programs), tunnelSource(platform));
+    }
     if (!programs.contains("restic") || !isEnterpriseLinux(platform)) {
       return "$p is still missing";
     }
@@ -110,7 +154,7 @@ final class HostPackages {
 
   /// Installs one program after the other, because a distribution may lack one. A failure ends with
   /// one line that quotes the package manager's errors, or else its last line.
-  static Work.Shell attempt(HostFacts.Platform platform, List<String> programs) {
+  public static Work.Shell attempt(HostFacts.Platform platform, List<String> programs) {
     var all = installation(platform, programs);
     var action = new StringBuilder("errors=\n");
     for (var program : programs) {
@@ -153,6 +197,7 @@ final class HostPackages {
       case "dockerd" -> enginePackage(platform);
       case "docker" -> clientPackage(platform);
       case "nft" -> "nftables";
+      case "wg" -> "wireguard-tools";
       case "ip", "bridge" -> isRedHat ? "iproute" : "iproute2";
       case "nsenter" -> "util-linux";
       case "sysctl" -> isRedHat || manager.equals("pacman") ? "procps-ng" : "procps";

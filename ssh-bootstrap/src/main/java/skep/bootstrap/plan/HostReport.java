@@ -7,6 +7,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
+import skep.model.Cluster;
 import skep.model.SkepVersion;
 
 /// A host of the inventory with everything that was found out about it.
@@ -17,6 +18,7 @@ import skep.model.SkepVersion;
 /// @param trouble reason why some or all facts are missing
 /// @param shownName for people; see [skep.bootstrap.inventory.ShownNames]
 /// @param nodes all nodes of its swarm; empty unless it is a manager that lists them
+/// @param swarm its swarm, without tokens; empty unless it is a manager
 @RecordBuilder
 public record HostReport(
     HostEntry entry,
@@ -26,7 +28,8 @@ public record HostReport(
     Optional<HostFacts> facts,
     Optional<Trouble> trouble,
     String shownName,
-    List<ListedNode> nodes)
+    List<ListedNode> nodes,
+    Optional<Cluster> swarm)
     implements HostReportBuilder.With {
 
   public HostReport {
@@ -41,7 +44,16 @@ public record HostReport(
       List<String> newKeys,
       Optional<HostFacts> facts,
       Optional<Trouble> trouble) {
-    this(entry, connectMillis, key, newKeys, facts, trouble, entry.name(), List.of());
+    this(
+        entry,
+        connectMillis,
+        key,
+        newKeys,
+        facts,
+        trouble,
+        entry.name(),
+        List.of(),
+        Optional.empty());
   }
 
   /// The shown name of the host that the inventory calls `name`.

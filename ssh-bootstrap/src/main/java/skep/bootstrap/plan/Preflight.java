@@ -158,6 +158,7 @@ public final class Preflight {
           platform(name, facts);
           room(name, facts);
           docker(name, facts);
+          SoftwareChecks.guard(sight, facts, release.isCurrentOn(facts)).ifPresent(faults::add);
           swarmPorts(name, facts);
           facts.skep().membership().ifPresent(m -> standing(name, m, sights));
         });
@@ -246,8 +247,8 @@ public final class Preflight {
     facts
         .features()
         .forEach((feature, state) -> {
-          if (state.equals("no") && !feature.equals("vxlan")) {
-            lacking(name, feature);
+          if (state.equals("no") && !feature.matches("vxlan|nft")) {
+            problem(name, "its kernel has no " + feature, "use a kernel that Docker supports");
           }
         });
   }
@@ -261,16 +262,6 @@ public final class Preflight {
             HostProblem.note(
                 "", "the --runtime file for %s fits no host".formatted(file.platform())));
       }
-    }
-  }
-
-  private void lacking(String name, String feature) {
-    if (feature.equals("nft")) {
-      faults.add(
-          HostProblem.note(
-              name, "its kernel has no nftables: ports are proxied, never accelerated"));
-    } else {
-      problem(name, "its kernel has no " + feature, "use a kernel that Docker supports");
     }
   }
 
@@ -453,10 +444,13 @@ public final class Preflight {
               "-> %s %s/%s %s"
                   .formatted(shown(one.to()), one.protocol(), ports(same), because(one.reach()));
           var fix = FirewallPlan.fix(sights, one.to(), from);
+          var need =
+              same.stream().anyMatch(each -> each.purpose() == PortTry.Purpose.TUNNEL)
+                  ? "; encrypted networks, ports and routes need " + PortTry.TUNNEL_PORT
+                  : "; overlay networks need it";
           faults.add(
-              one.purpose() == PortTry.Purpose.OVERLAY
-                  ? new HostProblem(
-                      one.from(), HostProblem.Grade.NOTE, found + "; overlay networks need it", fix)
+              one.port() < 0
+                  ? new HostProblem(one.from(), HostProblem.Grade.NOTE, found + need, fix)
                   : HostProblem.problem(one.from(), found, fix));
         });
   }
@@ -545,10 +539,14 @@ public final class Preflight {
       /// Any high port: nodes forward connections to published ports over them.
       DATA,
       /// Packets of overlay networks (VXLAN).
-      OVERLAY
+      OVERLAY,
+      /// Encrypted packets (WireGuard). A stateful firewall may pass them although it drops a
+      /// probe.
+      TUNNEL
     }
 
     public static final int OVERLAY_PORT = 4789;
+    public static final int TUNNEL_PORT = 51_871;
 
     String protocol() {
       return port < 0 ? "udp" : "tcp";

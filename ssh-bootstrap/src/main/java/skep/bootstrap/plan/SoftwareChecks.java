@@ -2,13 +2,41 @@ package skep.bootstrap.plan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.UnsupportedEngine;
 import skep.bootstrap.plan.Preflight.HostProblem;
 
 /// Preflight checks that a host has, or can get, a Docker Engine and the programs of a node.
 final class SoftwareChecks {
+  static final String NO_GUARD = "cannot load the nftables rules that guard the ports of tasks";
+
   private SoftwareChecks() {}
+
+  /// Tasks with ports fail on a host that cannot load their guard, so skep is neither installed nor
+  /// upgraded there. A missing `nft` is installed and tested by the host's first step.
+  ///
+  /// @param isCurrent whether the host has this version already
+  static Optional<HostProblem> guard(HostReport host, HostFacts facts, boolean isCurrent) {
+    var cause = facts.skep().file("guard-error");
+    var fix =
+        "use a current nftables, and a kernel with the modules nf_tables, nft_ct and nft_fib_inet";
+    if (cause.isEmpty() && "no".equals(facts.features().get("nft"))) {
+      cause = "its kernel has no nftables";
+    } else if (HostPackages.lacksNft(facts) && facts.platform().packages().isEmpty()) {
+      cause = "nft is missing";
+      fix = "install nftables";
+    }
+    var grade = isCurrent && host.isInSwarm() ? HostProblem.Grade.NOTE : HostProblem.Grade.PROBLEM;
+    return cause.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new HostProblem(
+                host.name(),
+                grade,
+                NO_GUARD + ": " + cause,
+                "fix on %s: %s".formatted(host.shownName(), fix)));
+  }
 
   /// @param mayInstall whether the operator lets skep install packages
   static List<HostProblem> problems(String name, HostFacts facts, boolean mayInstall) {

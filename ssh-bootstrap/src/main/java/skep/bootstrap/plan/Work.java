@@ -27,8 +27,21 @@ public sealed interface Work {
   /// Creates a swarm with this host as its first manager.
   ///
   /// @param listen local address of the swarm port
-  record Found(String advertise, String listen, int port, String cluster, PoolSettings pool)
-      implements Work {}
+  record Found(
+      String advertise,
+      String listen,
+      int port,
+      String cluster,
+      PoolSettings pool,
+      boolean isEncrypted)
+      implements Work {
+    Found unencrypted() {
+      return new Found(advertise, listen, port, cluster, pool, false);
+    }
+  }
+
+  /// Stores the swarm's setting for encryption between the nodes.
+  record Encrypt(boolean isOn) implements Work {}
 
   /// Joins a host to the swarm.
   record Join(Role role, String advertise, int port) implements Work {}

@@ -131,7 +131,13 @@ public final class HostProber {
       Inventory inventory, HostReport sight, Map<String, ? extends RemoteHost> hosts) {
     var network = inventory.network();
     var wanted =
-        new ArrayList<>(List.of(network.swarmPort(), network.raftPort(), 0, -PortTry.OVERLAY_PORT));
+        new ArrayList<>(
+            List.of(
+                network.swarmPort(),
+                network.raftPort(),
+                0,
+                -PortTry.OVERLAY_PORT,
+                -PortTry.TUNNEL_PORT));
     var ports = new TreeMap<Integer, Integer>();
     var taken = sight.facts().orElseThrow().listeners();
     taken.keySet().stream().filter(wanted::contains).forEach(port -> ports.put(port, port));
@@ -249,6 +255,9 @@ public final class HostProber {
     // Taken: the kernel has it for networks that exist, and answers nobody.
     if (ports.containsKey(-PortTry.OVERLAY_PORT)) {
       targets.add(new Target(to.name(), PortTry.Purpose.OVERLAY, -PortTry.OVERLAY_PORT, true));
+    }
+    if (ports.containsKey(-PortTry.TUNNEL_PORT)) {
+      targets.add(new Target(to.name(), PortTry.Purpose.TUNNEL, -PortTry.TUNNEL_PORT, true));
     }
     return targets;
   }

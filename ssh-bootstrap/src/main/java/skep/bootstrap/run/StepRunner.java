@@ -55,6 +55,7 @@ final class StepRunner {
           case Work.Rejoin rejoin -> rejoin(host, rejoin);
           case Work.Promote _ -> promote(host, step);
           case Work.Label label -> label(host, label);
+          case Work.Encrypt encrypt -> encrypt(encrypt);
           case Work.Roll roll -> roll(host, step, roll);
         });
   }
@@ -215,6 +216,11 @@ final class StepRunner {
       return false;
     }
     context.admin().label(manager("").host(), membership.node(), work);
+    return true;
+  }
+
+  private boolean encrypt(Work.Encrypt work) throws HostException {
+    context.admin().encrypt(manager("").host(), work.isOn());
     return true;
   }
 

@@ -30,6 +30,9 @@ public interface SwarmAdmin {
 
   void label(RemoteHost manager, String node, Work.Label work) throws HostException;
 
+  /// Stores whether the swarm encrypts the traffic between its nodes.
+  void encrypt(RemoteHost manager, boolean isOn) throws HostException;
+
   Health health(RemoteHost host) throws HostException;
 
   /// Transfers leadership to another manager.

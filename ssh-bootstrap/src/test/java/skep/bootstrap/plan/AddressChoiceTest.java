@@ -2,7 +2,6 @@ package skep.bootstrap.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.util.List;
 import java.util.Map;
@@ -162,42 +161,6 @@ class AddressChoiceTest {
         .isEqualTo("192.0.2.1");
     assertThat(alone(host, inventory("cidr: 192.0.2.0/24").network())).isEqualTo("192.0.2.1");
     assertThat(alone(host, inventory("cidr: 10.0.0.0/8").network())).isEqualTo("10.114.0.1");
-  }
-
-  private static List<String> publicNotes(HostReport... reports) throws InventoryException {
-    return AddressChecks.problems(inventory(""), List.of(reports)).stream()
-        .filter(note -> !note.isBlocking() && note.text().contains("public addresses"))
-        .map(Preflight.HostProblem::fix)
-        .toList();
-  }
-
-  @Test
-  void public_traffic_is_noted_once_with_the_ways_out() throws InventoryException {
-    var first = droplet(1, "192.0.2.1");
-    var second = droplet(2, "192.0.2.2");
-
-    assertThat(publicNotes(first, second, droplet(3, "192.0.2.3")))
-        .singleElement(STRING)
-        .contains("private network", "--encrypt-ports", "--opt encrypted")
-        .doesNotContain("readdress");
-    assertThat(publicNotes(asMember(first, "192.0.2.1"), second))
-        .singleElement(STRING)
-        .contains("skep swarm readdress");
-  }
-
-  @Test
-  void nothing_is_noted_without_new_public_traffic() throws InventoryException {
-    var first = droplet(1, "192.0.2.1");
-
-    assertThat(publicNotes(first)).isEmpty();
-    assertThat(publicNotes(asMember(first, "192.0.2.1"), asMember(droplet(2, "b"), "192.0.2.2")))
-        .isEmpty();
-    assertThat(publicNotes(droplet(1, "10.0.0.1", "10.0.0.1"), droplet(2, "10.0.0.2", "10.0.0.2")))
-        .isEmpty();
-    assertThat(
-            publicNotes(
-                droplet(1, "100.101.0.1", "100.101.0.1"), droplet(2, "100.101.0.2", "100.101.0.2")))
-        .isEmpty();
   }
 
   @ParameterizedTest

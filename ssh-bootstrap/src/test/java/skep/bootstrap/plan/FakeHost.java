@@ -169,7 +169,12 @@ final class FakeHost implements RemoteHost {
         case Work.Shell _, Work.Bring _, Work.Roll _ -> {
           // another step's
         }
-        case Work.Found _, Work.Join _, Work.Promote _, Work.Rejoin _, Work.Label _ -> {
+        case Work.Found _,
+            Work.Join _,
+            Work.Promote _,
+            Work.Rejoin _,
+            Work.Label _,
+            Work.Encrypt _ -> {
           // no scripts
         }
       }

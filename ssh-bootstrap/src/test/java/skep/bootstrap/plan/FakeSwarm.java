@@ -110,6 +110,11 @@ final class FakeSwarm implements SwarmAdmin {
   }
 
   @Override
+  public void encrypt(RemoteHost manager, boolean isOn) {
+    throw new UnsupportedOperationException("this swarm keeps its settings");
+  }
+
+  @Override
   public Health health(RemoteHost host) throws HostException {
     return fake(host)
         .call(() -> {
