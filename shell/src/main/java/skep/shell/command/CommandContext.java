@@ -180,6 +180,10 @@ public record CommandContext(
       return request.get();
     }
 
+    /// Installs the packages that this host lacks for guarding ports, and for encryption if that is
+    /// wanted. A failure is only a warning.
+    default void installPrograms(boolean isEncrypted) {}
+
     /// Has the daemon started at every boot from now on, or at none, and says what has changed.
     default void startAtBoot(boolean isWanted) {}
   }

@@ -98,6 +98,10 @@ public final class SwarmCommands {
                     "--dispatcher-heartbeat",
                     "duration",
                     "Dispatcher heartbeat period (default 1s)"),
+                flag(
+                    "--encrypt",
+                    "",
+                    "Encrypt all traffic between the nodes (true|false, default true)"),
                 flag("--force-new-cluster", "", "Force create a new cluster from current state"),
                 IngressSettings.DEADLINE,
                 IngressSettings.GRACE,
@@ -166,6 +170,7 @@ public final class SwarmCommands {
       request =
           request.with("DataPathPort", Value.of(arguments.count("--data-path-port").orElse(0L)));
     }
+    installPrograms(context, arguments, !arguments.has("--encrypt") || arguments.isOn("--encrypt"));
     var starter = starter(context, arguments);
     var body = JsonText.write(request);
     var response = starter.enterSwarm(() -> founded(context, arguments, body));
@@ -182,6 +187,13 @@ public final class SwarmCommands {
     starter.startAtBoot(true);
     RoleChange.advise(context);
     return Exit.OK;
+  }
+
+  private static void installPrograms(
+      CommandContext context, Arguments arguments, boolean isEncrypted) {
+    if (!arguments.isOn("--dry-run")) {
+      context.daemonStarter().installPrograms(isEncrypted);
+    }
   }
 
   /// What starts the daemon that is to become a member.
@@ -232,6 +244,7 @@ public final class SwarmCommands {
         entry(arguments)
             .with("RemoteAddrs", Value.ofTexts(arguments.positionals()))
             .with("JoinToken", joinToken(context, arguments));
+    installPrograms(context, arguments, true);
     var starter = starter(context, arguments);
     starter.enterSwarm(
         () -> enter(context, ManagersApi.join(request), "this node has caught up with the swarm"));

@@ -88,6 +88,14 @@ public final class DaemonService implements DaemonStarter {
     unit.install();
   }
 
+  /// A member's command is about to be refused, or is a recovery that must not wait for packages.
+  @Override
+  public void installPrograms(boolean isEncrypted) {
+    if (isRoot && !mayBeMember(SOCKET, Map.of(), unit)) {
+      new LocalPackages(Map.of(), notes).install(isEncrypted);
+    }
+  }
+
   /// The unit is enabled first: a manager that loses its power right after its join has a vote.
   @Override
   public <T> T enterSwarm(Supplier<T> request) {
