@@ -85,14 +85,14 @@ final class MixedHostsTest {
   @Test
   @Order(1)
   void a_mac_is_told_what_each_host_lacks() {
-    hosts.sh(2, "mv /usr/sbin/nft /root/");
+    hosts.sh(2, "mv /usr/sbin/bridge /root/");
     var offline = bootstrap("check" + firstTwo + " " + hosts.login(3), MAC);
-    hosts.sh(2, "mv /root/nft /usr/sbin/");
+    hosts.sh(2, "mv /root/bridge /usr/sbin/");
 
     assertThat(offline.exit()).isEqualTo(4);
     assertThat(offline.stdout())
         .contains("needs a Java 25 runtime for amd64/glibc", "--runtime FILE")
-        .contains("lacks programs that a node needs: nft", "docker-node03 has no Docker Engine");
+        .contains("lacks programs that a node needs: bridge", "docker-node03 has no Docker Engine");
     assertThat(bootstrap("plan" + firstTwo, MAC, temurin.variable()).ok())
         .contains("to run on /", "download Temurin for ");
   }

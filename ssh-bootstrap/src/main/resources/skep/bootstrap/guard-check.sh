@@ -10,7 +10,8 @@ table inet skep_check {
   set strangers6 { type ipv6_addr . inet_proto . inet_service; size 1024; flags dynamic,timeout; timeout 1h; }
   chain guard {
     type filter hook prerouting priority mangle; policy accept;
-    iif lo ct state != new fib daddr type != local accept
+    iif lo ct direction reply ct state related accept
+    ct state != new fib daddr type != local accept
     iifname "skepports" meta l4proto . th dport != @task_ports drop
     ip saddr @nodes4 update @strangers4 { ip saddr . meta l4proto . th dport counter }
     ip6 saddr @nodes6 update @strangers6 { ip6 saddr . meta l4proto . th dport counter }

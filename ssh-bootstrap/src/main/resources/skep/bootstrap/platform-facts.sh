@@ -37,7 +37,6 @@ as_root() { case $sudo in root) "$@" ;; passwordless) sudo -n "$@" ;; *) false ;
 # In a container only an attempt shows the module. The device ends with its network namespace.
 if ! { [ -d /sys/module/wireguard ] || modprobe -n -q wireguard ||
   as_root unshare -n ip link add skepwg0 type wireguard; } 2>/dev/null; then
-  say skep.wireguard-module no
   have wireguard-go || say missing wireguard-go
 fi
 if have nft && [ "$sudo" = root ]; then say skep.guard-error "$(guard_error)"; fi

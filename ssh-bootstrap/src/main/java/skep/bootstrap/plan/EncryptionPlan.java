@@ -86,7 +86,7 @@ public record EncryptionPlan(List<HostReport> hosts, Set<String> chosen, Optiona
                 "cannot encrypt traffic between the nodes",
                 "install %s on %s, or use --encrypt=false"
                     .formatted(HostPackages.names(facts.platform(), missing), host.shownName())));
-      } else if (facts.skep().file("wireguard-module").equals("no")) {
+      } else if (missing.contains("wireguard-go")) {
         problems.add(HostProblem.note(host.name(), SLOW));
       }
     }

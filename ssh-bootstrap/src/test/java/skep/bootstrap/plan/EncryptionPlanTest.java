@@ -103,7 +103,7 @@ final class EncryptionPlanTest {
           member; new missing=wg packages=              | -     | PROBLEM.*install wireguard-tools on h2, or use --encrypt=false.*
           member; new missing=wg packages=              | false | ''
           member; member missing=wireguard-go packages= | -     | NOTE.*install wireguard-go on h2.*
-          member; new skep.wireguard-module=no          | -     | NOTE.*much slower.*
+          member; new missing=wireguard-go              | -     | NOTE.*much slower.*
           new missing=wg packages=                      | -     | ''
           """)
   void only_a_new_host_is_refused(String hosts, String flag, String problem) {
