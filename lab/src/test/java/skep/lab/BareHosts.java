@@ -28,6 +28,23 @@ record BareHosts(Lab lab) implements AutoCloseable {
       """
           .formatted(TRAINING_CGROUPS);
 
+  /// Takes WireGuard's programs away, and gives the host an `apt-get` that installs what is in
+  /// `/var/packages`.
+  static final String WITHOUT_WIREGUARD =
+      """
+      mkdir -p /var/packages
+      mv /usr/bin/wg /usr/bin/wireguard-go /var/packages
+      cat >/usr/bin/apt-get <<'END'
+      #!/bin/sh -e
+      case $* in
+        *wireguard-tools*) cp /var/packages/wg /usr/bin ;;
+        *wireguard-go*) cp /var/packages/wireguard-go /usr/bin ;;
+        *nftables*) cp /var/packages/nft /usr/sbin ;;
+      esac
+      sync -f /usr
+      END
+      """;
+
   /// Everything that a node adds to its host's kernel and Engine, and skep's own directory.
   private static final String LEFTOVERS =
       """

@@ -35,7 +35,8 @@ class TutorialTest {
   @BeforeAll
   void form() {
     skep = freshHosts();
- skep.lab().hosts().parallelStream().forEach(host -> host.exec("sh", "-ec", BareHosts.WITHOUT_WIREGUARD).ok());
+    skep.lab().hosts().parallelStream()
+        .forEach(host -> host.exec("sh", "-ec", BareHosts.WITHOUT_WIREGUARD).ok());
     init = skep.typed(1, "swarm init --advertise-addr " + skep.host(1).address());
     var worker = pasted(init.ok());
     var manager = pasted(skep.ok(1, "swarm", "join-token", "manager"));
@@ -64,12 +65,25 @@ class TutorialTest {
   }
 
   @Test
- void init_and_join_install_wireguard_and_the_swarm_encrypts() {
-  assertThat(List.of(init, workerJoined, managerJoined)).allSatisfy(result -> assertThat(result.stderr()).contains("installing wireguard-tools").doesNotContain("still missing"));
-  Await.within(Skep.SOON, "the tunnel has both peers", () -> skep.shell(1, "nsenter --net=/run/netns/skep wg show skepwg peers").stdout().lines().count() == 2);
- }
+  void init_and_join_install_wireguard_and_the_swarm_encrypts() {
+    assertThat(List.of(init, workerJoined, managerJoined))
+        .allSatisfy(result ->
+            assertThat(result.stderr())
+                .contains("installing wireguard-tools")
+                .doesNotContain("still missing"));
+    Await.within(
+        Skep.SOON,
+        "the tunnel has both peers",
+        () ->
+            skep.shell(1, "nsenter --net=/run/netns/skep wg show skepwg peers")
+                    .stdout()
+                    .lines()
+                    .count()
+                == 2);
+  }
 
- @Test void node_ls_shows_three_nodes_and_marks_the_one_asked() {
+  @Test
+  void node_ls_shows_three_nodes_and_marks_the_one_asked() {
     assertThat(skep.ok(1, "node", "ls").lines())
         .satisfiesExactly(
             line ->
