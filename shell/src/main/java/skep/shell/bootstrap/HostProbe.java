@@ -243,7 +243,7 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
       return sight
           .withFacts(Optional.of(facts))
           .withNodes(isManager ? nodes(host) : List.of())
-          .withSwarm(isManager ? door.swarm(host) : Optional.empty());
+          .withEncryption(isManager ? door.encryption(host) : Optional.empty());
     } catch (HostException e) {
       return sight.withTrouble(Optional.of(HostReport.Trouble.of(e)));
     }

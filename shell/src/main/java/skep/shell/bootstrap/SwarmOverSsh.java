@@ -19,6 +19,7 @@ import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.HostReport.ListedNode;
+import skep.bootstrap.plan.HostReport.SwarmEncryption;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.RunContext.WaitLimits;
 import skep.bootstrap.run.SwarmAdmin;
@@ -46,6 +47,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.SkepVersion;
 import skep.model.Task.TaskState;
+import skep.model.TunnelUse;
 import skep.protocol.OtherSide;
 import skep.protocol.model.VolumeInfo;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
@@ -253,9 +255,15 @@ final class SwarmOverSsh implements SwarmAdmin {
     return spec.with("Labels", new Value.Fields(labels));
   }
 
-  /// The swarm as a manager has stored it, also without a quorum.
-  Optional<Cluster> swarm(RemoteHost manager) throws HostException {
-    return ask(manager, SystemApi.membership()).cluster();
+  /// The encryption as a manager has stored it, also without a quorum.
+  Optional<SwarmEncryption> encryption(RemoteHost manager) throws HostException {
+    return ask(manager, SystemApi.membership())
+        .cluster()
+        .map(it ->
+            new SwarmEncryption(
+                it.spec().wantedTunnelUse() == TunnelUse.ALL,
+                it.spec().encryptPorts().orElse(false),
+                it.tunnelUse() == TunnelUse.ALL));
   }
 
   /// A node changes by itself, most of all just after it has joined: then the edit is made again.

@@ -6,10 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.BootstrapPlan.Stage;
+import skep.bootstrap.plan.HostReport.SwarmEncryption;
 import skep.bootstrap.plan.Preflight.HostProblem;
 import skep.bootstrap.plan.Preflight.PortTry;
-import skep.model.Cluster;
-import skep.model.TunnelUse;
 
 /// What a bootstrap says and does about encryption between the nodes.
 ///
@@ -34,16 +33,12 @@ public record EncryptionPlan(List<HostReport> hosts, Set<String> chosen, Optiona
       """
           .formatted(PortTry.TUNNEL_PORT);
 
-  private Optional<Cluster> swarm() {
-    return hosts.stream().flatMap(host -> host.swarm().stream()).findFirst();
+  private Optional<SwarmEncryption> swarm() {
+    return hosts.stream().flatMap(host -> host.encryption().stream()).findFirst();
   }
 
   private boolean isOn() {
-    return flag.orElseGet(() -> swarm().map(EncryptionPlan::isOn).orElse(true));
-  }
-
-  private static boolean isOn(Cluster swarm) {
-    return swarm.spec().wantedTunnelUse() == TunnelUse.ALL;
+    return flag.orElseGet(() -> swarm().map(SwarmEncryption::isOn).orElse(true));
   }
 
   /// The number of nodes before the run, including those that joined by hand.
@@ -53,7 +48,7 @@ public record EncryptionPlan(List<HostReport> hosts, Set<String> chosen, Optiona
   }
 
   private boolean needsTunnel() {
-    boolean hasPorts = swarm().flatMap(it -> it.spec().encryptPorts()).orElse(false);
+    boolean hasPorts = swarm().filter(SwarmEncryption::hasPorts).isPresent();
     return (isOn() || hasPorts) && (hosts.size() > 1 || members() > 1);
   }
 
@@ -113,7 +108,7 @@ public record EncryptionPlan(List<HostReport> hosts, Set<String> chosen, Optiona
   }
 
   private Optional<BootstrapStep> setting() {
-    if (flag.isEmpty() || flag.equals(swarm().map(EncryptionPlan::isOn))) {
+    if (flag.isEmpty() || flag.equals(swarm().map(SwarmEncryption::isOn))) {
       return Optional.empty();
     }
     var title = "turn %s encryption between the nodes".formatted(isOn() ? "on" : "off");
@@ -163,7 +158,7 @@ public record EncryptionPlan(List<HostReport> hosts, Set<String> chosen, Optiona
     if (!isOn()) {
       return setting().map(_ -> "Encryption between the nodes is turned off first.");
     }
-    boolean isClear = swarm().filter(it -> it.tunnelUse() == TunnelUse.ALL).isEmpty();
+    boolean isClear = swarm().filter(SwarmEncryption::hasSwitched).isEmpty();
     boolean mayEnable =
         plan.steps().stream()
             .anyMatch(

@@ -7,7 +7,6 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
-import skep.model.Cluster;
 import skep.model.SkepVersion;
 
 /// A host of the inventory with everything that was found out about it.
@@ -18,7 +17,7 @@ import skep.model.SkepVersion;
 /// @param trouble reason why some or all facts are missing
 /// @param shownName for people; see [skep.bootstrap.inventory.ShownNames]
 /// @param nodes all nodes of its swarm; empty unless it is a manager that lists them
-/// @param swarm its swarm, without tokens; empty unless it is a manager
+/// @param encryption of its swarm; empty unless it is a manager
 @RecordBuilder
 public record HostReport(
     HostEntry entry,
@@ -29,7 +28,7 @@ public record HostReport(
     Optional<Trouble> trouble,
     String shownName,
     List<ListedNode> nodes,
-    Optional<Cluster> swarm)
+    Optional<SwarmEncryption> encryption)
     implements HostReportBuilder.With {
 
   public HostReport {
@@ -70,6 +69,11 @@ public record HostReport(
   /// @param version that it ran when it last described itself
   public record ListedNode(
       String id, String hostname, boolean isManager, boolean isReady, SkepVersion version) {}
+
+  /// @param isOn the swarm's setting
+  /// @param hasPorts whether ports are encrypted even without that setting
+  /// @param hasSwitched whether all traffic is encrypted now
+  public record SwarmEncryption(boolean isOn, boolean hasPorts, boolean hasSwitched) {}
 
   /// @param fix what to do
   public record Trouble(HostException.Reason reason, String text, String fix) {

@@ -15,9 +15,8 @@ import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.BootstrapPlan.Release.JavaRuntime;
+import skep.bootstrap.plan.HostReport.SwarmEncryption;
 import skep.bootstrap.plan.Preflight.PortTry;
-import skep.model.Cluster;
-import skep.model.ModelJson;
 
 /// A host is `new` or a `member`, followed by its facts. The run leaves out a host marked `other`.
 final class EncryptionPlanTest {
@@ -26,15 +25,8 @@ final class EncryptionPlanTest {
 
   /// @param swarm `old` as 0.10.0 has stored it, `on`, `off` or `ports`
   private static EncryptionPlan encryption(String hosts, String swarm, String flag) {
-    var off = "\"Labels\":{\"skep.encrypt\":\"false\"}";
-    var fields =
-        switch (swarm) {
-          case "on" -> "\"SkepTunnelUse\":\"all\",\"Spec\":{}";
-          case "off" -> "\"Spec\":{" + off + "}";
-          case "ports" -> "\"Spec\":{\"SkepEncryptPorts\":true," + off + "}";
-          default -> "\"Spec\":{}";
-        };
-    var cluster = ModelJson.read(Cluster.class, "{\"ID\":\"s\"," + fields + "}");
+    var stored =
+        new SwarmEncryption(swarm.matches("old|on"), swarm.equals("ports"), swarm.equals("on"));
     var reports = new ArrayList<HostReport>();
     var chosen = new TreeSet<String>();
     for (var words : hosts.split(";", -1)) {
@@ -44,7 +36,7 @@ final class EncryptionPlanTest {
       reports.add(
           words.contains("member")
               ? Reports.of(name, address, Reports.member(facts, address))
-                  .withSwarm(Optional.of(cluster))
+                  .withEncryption(Optional.of(stored))
               : Reports.of(name, address, facts));
       if (!words.contains("other")) {
         chosen.add(name);
