@@ -346,7 +346,7 @@ final class ClientAddressTest {
           .ok();
     }
     for (int host : List.of(1, 2)) {
-      
+
       skep.shell(
               host,
               """

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /// The examples under docs/, typed as they stand there on a real host.
 @Tag("lab")
 final class DocsTest {
-  /// Commands that need other hosts. `BootstrapTest`, `TutorialTest` and `EncryptionTest` run
-  /// them with the lab's addresses.
+  /// Commands that need other hosts. `BootstrapTest`, `TutorialTest` and `EncryptionTest` run them
+  /// with the lab's addresses.
   private static final Pattern FOR_OTHER_HOSTS =
       Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt)).*");
 

@@ -1,6 +1,5 @@
 package skep.lab;
 
-import skep.base.testing.Obeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -10,6 +9,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import skep.base.testing.Obeys;
 
 /// Requests to published ports cannot be read between two real hosts unless the user turns
 /// encryption off, and none is lost when it is switched. Where the kernel lacks WireGuard,

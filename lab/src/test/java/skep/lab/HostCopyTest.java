@@ -30,7 +30,10 @@ final class HostCopyTest {
   void a_copy_of_a_manager_is_refused_until_it_is_made_a_new_node() {
     skep.form("manager", "manager");
     swarm.typed("volume create --node %s data".formatted(node(3))).ok();
-    swarm.typed("service create --name db -p 8080:80 --mount src=data,dst=/data " + skep.image("nginx")).ok();
+    swarm
+        .typed(
+            "service create --name db -p 8080:80 --mount src=data,dst=/data " + skep.image("nginx"))
+        .ok();
     swarm.awaitMarked("data");
     swarm.in(3, "db", "echo old >/data/rows").ok();
     snapshot();
@@ -43,12 +46,16 @@ final class HostCopyTest {
       skep.startDaemon(4);
       var key = "ip netns exec skep wg show skepwg public-key";
       var original = swarm.sh(3, key).ok();
-      Await.within(TIMEOUT, "the copy has built the node's tunnel", () -> swarm.sh(4, key).stdout().contains(original));
+      Await.within(
+          TIMEOUT,
+          "the copy has built the node's tunnel",
+          () -> swarm.sh(4, key).stdout().contains(original));
       swarm.awaitOutput("doctor", "swarm leave");
       int served = client.lines().size();
       Await.within(TIMEOUT, "more requests", () -> client.lines().size() > served + 50);
       assertThat(client.stop()).allMatch(line -> line.startsWith("this is"));
-      assertThat(swarm.sh(1, "ip netns exec skep wg show skepwg endpoints").ok()).doesNotContain(skep.host(4).address());
+      assertThat(swarm.sh(1, "ip netns exec skep wg show skepwg endpoints").ok())
+          .doesNotContain(skep.host(4).address());
     }
     var problem = swarm.typed("doctor").stdout();
     assertThat(problem).contains(skep.host(3).address(), skep.host(4).address());

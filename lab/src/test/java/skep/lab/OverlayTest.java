@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Overlay networks on two real hosts without the swarm's encryption keep out other networks and forged frames, can be encrypted
-/// or internal, and leave nothing behind. The network `app` has web on host 1 and api on host 2,
-/// and the network `other` has spy on host 1.
+/// Overlay networks on two real hosts without the swarm's encryption keep out other networks and
+/// forged frames, can be encrypted or internal, and leave nothing behind. The network `app` has web
+/// on host 1 and api on host 2, and the network `other` has spy on host 1.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("lab")
 @Tag("slow")
@@ -42,7 +42,7 @@ final class OverlayTest {
     skep = shared;
     tasks = new ServiceContainers(skep);
     skep.typed(1, "swarm update --encrypt=false").ok();
- docker("network create -d overlay app");
+    docker("network create -d overlay app");
     docker("network create -d overlay other");
     create("web", 1, "app --publish 8080:80");
     create("api", 2, "app");

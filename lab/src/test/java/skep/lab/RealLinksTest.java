@@ -68,7 +68,7 @@ final class RealLinksTest {
   @Test
   @Order(Integer.MAX_VALUE) // it does not undo its changes to the hosts
   void networks_fit_the_routes_of_their_nodes() {
-    
+
     sh(
         1,
         """
@@ -81,8 +81,9 @@ final class RealLinksTest {
     sh(2, WITHOUT_IPV6);
     sh(3, "ip link set eth0 mtu 1280");
     init(address(11));
- sh(1, "skep swarm update --encrypt=false");
- deploy("app", "", ""); deploy("vault", "--opt encrypted", "--publish 8080:80");
+    sh(1, "skep swarm update --encrypt=false");
+    deploy("app", "", "");
+    deploy("vault", "--opt encrypted", "--publish 8080:80");
     assertThat(sh(1, "skep network inspect app")).contains("10.237.0.0/24", "mtu\": \"1450\"");
     assertThat(skep.typed(1, "network create --subnet 10.236.5.0/24 x").stderr())
         .contains("overlaps the route to 10.236.0.0/16 of node docker-node01");

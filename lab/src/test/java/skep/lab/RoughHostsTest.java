@@ -110,8 +110,8 @@ final class RoughHostsTest {
     changeAndRollBack();
     runFirstService();
     readTenMegabytesFromAnotherNode();
- assertNothingReadableCrosses();
- assertThat(type("skep doctor").ok())
+    assertNothingReadableCrosses();
+    assertThat(type("skep doctor").ok())
         .contains("full-size packets pass between nodes (6 tested)", "\n0 problems");
 
     for (var host : servers()) {
@@ -282,7 +282,10 @@ final class RoughHostsTest {
     var texts = List.of("a-cookie", "a-query", "to-a-network", "to-a-port");
     assertThat(sentBetweenServers()).doesNotContain(texts);
     type("skep swarm update --encrypt=false").ok();
-    Await.within(SOON, "the texts are readable", () -> texts.stream().allMatch(sentBetweenServers()::contains));
+    Await.within(
+        SOON,
+        "the texts are readable",
+        () -> texts.stream().allMatch(sentBetweenServers()::contains));
     type("skep swarm update --encrypt").ok();
   }
 
@@ -299,12 +302,14 @@ final class RoughHostsTest {
         """;
     var text = new StringBuilder();
     for (var host : servers()) {
-      Runnable requests = () -> {
-        client.exec("sh", "-ec", inClient).ok();
-        type("curl -b a-cookie=1 --cacert %s --resolve app.example.com:443:%s https://app.example.com/"
-            .formatted(lab.tlsDirectory().resolve("issuer.pem"), host.publicAddress())).ok();
-        type("bash -c 'echo to-a-port >/dev/udp/%s/9999'".formatted(host.publicAddress())).ok();
-      };
+      Runnable requests =
+          () -> {
+            client.exec("sh", "-ec", inClient).ok();
+            type("curl -b a-cookie=1 --cacert %s --resolve app.example.com:443:%s https://app.example.com/"
+                    .formatted(lab.tlsDirectory().resolve("issuer.pem"), host.publicAddress()))
+                .ok();
+            type("bash -c 'echo to-a-port >/dev/udp/%s/9999'".formatted(host.publicAddress())).ok();
+          };
       text.append(PacketCapture.text(host, filter, requests));
     }
     return text.toString();

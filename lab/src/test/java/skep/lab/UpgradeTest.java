@@ -65,29 +65,38 @@ final class UpgradeTest {
   void the_last_release_switches_to_encryption_under_visitors_and_keeps_a_database_session() {
     bootstrap(Release.last(), 2, 1);
     deploy(old);
-    var create = "service create --network shop_default --constraint node.hostname==docker-node0%d --name %s ";
+    var create =
+        "service create --network shop_default --constraint node.hostname==docker-node0%d --name %s ";
     var postgres = hosts.lab().image("postgres");
     old.type(create.formatted(2, "db") + postgres).ok();
     old.type(create.formatted(1, "client") + postgres + " sleep 3600").ok();
     var psql = "docker exec -i $(docker ps -q -f name=client) psql -h db -At";
     hosts.await(1, psql + " -c 'select 1'");
     var containers = hosts.containers();
-    var queries = "until [ -e /run/end ]; do echo 'select pg_backend_pid();'; sleep 0.2; done | " + psql + "; sleep 1";
+    var queries =
+        "until [ -e /run/end ]; do echo 'select pg_backend_pid();'; sleep 0.2; done | "
+            + psql
+            + "; sleep 1";
     var filter = "host " + hosts.host(1).address() + " and host " + hosts.host(2).address();
     Runnable visit = () -> hosts.sh(1, "curl -sm 5 localhost:8080; sleep 0.3");
 
     try (var session = ShellLoop.start(hosts.host(1), queries);
         var visitors = ShellLoop.start(hosts.host(1), "curl -sSm 20 localhost:8080; sleep 0.1")) {
       try {
-        assertThat(PacketCapture.text(hosts.host(2), filter, visit)).contains("this is", "pg_backend_pid");
+        assertThat(PacketCapture.text(hosts.host(2), filter, visit))
+            .contains("this is", "pg_backend_pid");
 
         now.type(apply).ok();
         hosts.await(1, "skep info | grep 'Encrypted Networks: true'");
         int answered = session.lines().size();
-        Await.within(Skep.SOON, "the session goes on", () -> session.lines().size() > answered + 20);
+        Await.within(
+            Skep.SOON, "the session goes on", () -> session.lines().size() > answered + 20);
 
-        assertThat(PacketCapture.text(hosts.host(2), filter, visit)).doesNotContain("this is", "pg_backend_pid");
-        assertThat(session.lines().stream().distinct()).singleElement().matches(line -> line.matches("\\d+"));
+        assertThat(PacketCapture.text(hosts.host(2), filter, visit))
+            .doesNotContain("this is", "pg_backend_pid");
+        assertThat(session.lines().stream().distinct())
+            .singleElement()
+            .matches(line -> line.matches("\\d+"));
         assertThat(visitors.stop()).allMatch(line -> line.startsWith("this is"));
       } finally {
         hosts.sh(1, "touch /run/end");

@@ -1,8 +1,5 @@
 package skep.cluster.dispatcher;
 
-import skep.cluster.overlay.Overlay;
-import skep.core.store.StoredObjects;
-import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -12,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
+import skep.cluster.overlay.Overlay;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.AgentMessage.OverlayServed;
 import skep.cluster.session.AgentMessage.PathsPinged;
@@ -19,8 +17,10 @@ import skep.cluster.session.SessionLink;
 import skep.cluster.sim.SimScheduler;
 import skep.core.overlay.table.PathPing;
 import skep.core.reconcile.World;
+import skep.core.store.StoredObjects;
 import skep.model.Network;
 import skep.model.Node.NodeState;
+import skep.model.TunnelUse;
 import skep.protocol.NetworkProblem;
 
 /// Three nodes in one network report their pings to the leader, every 10 s.
@@ -66,15 +66,23 @@ class BlockedPathsTest {
   void a_blocked_tunnel_is_named_for_networks_and_for_published_ports() {
     cluster.put(StoredObjects.cluster().withTunnelUse(TunnelUse.ALL));
     for (var node : cluster.state().nodes().values()) {
-      cluster.put(node.withDescription(node.description().withDataPath(Overlay.SIMULATED.dataPath())));
+      cluster.put(
+          node.withDescription(node.description().withDataPath(Overlay.SIMULATED.dataPath())));
     }
 
-    publisher.pinged(cluster.state(), "n1", new PathsPinged(List.of(new PathPing("n2", "", true, false)), false));
+    publisher.pinged(
+        cluster.state(),
+        "n1",
+        new PathsPinged(List.of(new PathPing("n2", "", true, false)), false));
     assertThat(problems()).isEmpty();
-    publisher.pinged(cluster.state(), "n2", new PathsPinged(List.of(new PathPing("n1", "", true, false)), false));
+    publisher.pinged(
+        cluster.state(),
+        "n2",
+        new PathsPinged(List.of(new PathPing("n1", "", true, false)), false));
 
     assertThat(problems()).extracting(NetworkProblem::network).containsExactly("app", "ingress");
-    assertThat(problems()).extracting(NetworkProblem::text)
+    assertThat(problems())
+        .extracting(NetworkProblem::text)
         .containsOnly("no packet passes between n1 and n2, probably because 51871/udp is blocked");
   }
 

@@ -40,6 +40,7 @@ import skep.shell.command.CommandContext;
 import skep.shell.context.AskedSecrets;
 import skep.shell.context.Contexts;
 import skep.shell.context.DaemonApi;
+import skep.shell.swarm.EncryptFlag;
 import skep.text.Value;
 
 /// One call of a bootstrap command: the hosts it is about, what was found there, and the operator
@@ -590,7 +591,7 @@ final class Bootstrap implements AutoCloseable {
   }
 
   EncryptionPlan encryption() {
-    var flag = Optional.of(HostsOptions.ENCRYPT.name()).filter(arguments::has);
+    var flag = Optional.of(EncryptFlag.OPTION.name()).filter(arguments::has);
     return new EncryptionPlan(sights, chosen, flag.map(arguments::isOn));
   }
 

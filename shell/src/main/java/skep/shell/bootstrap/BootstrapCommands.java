@@ -33,6 +33,7 @@ import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.context.ContextCommands;
+import skep.shell.swarm.EncryptFlag;
 import skep.shell.volume.Evacuation;
 import skep.shell.waits.ClusterWaits;
 import skep.text.Failures;
@@ -231,7 +232,7 @@ public final class BootstrapCommands {
   private static List<Option> withoutInstalling(Option... more) {
     var options = with(more);
     options.removeAll(
-        List.of(HostsOptions.OPEN_FIREWALL, HostsOptions.ENCRYPT, HostsOptions.RUNTIME));
+        List.of(HostsOptions.OPEN_FIREWALL, EncryptFlag.OPTION, HostsOptions.RUNTIME));
     return options;
   }
 

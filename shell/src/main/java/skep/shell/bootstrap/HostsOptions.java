@@ -25,6 +25,7 @@ import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.shell.context.ContextCommands;
+import skep.shell.swarm.EncryptFlag;
 
 /// The flags that bootstrap commands have in common, and the inventory they add up to.
 final class HostsOptions {
@@ -43,11 +44,6 @@ final class HostsOptions {
           "Install Docker and other missing programs from the host's packages");
   static final Option OPEN_FIREWALL =
       flag("--open-firewall", "", "Let skep keep its ports open in ufw or firewalld, from now on");
-  static final Option ENCRYPT =
-      flag(
-          "--encrypt",
-          "",
-          "Encrypt all traffic between the nodes (true|false, true for a new swarm)");
   static final Option YES =
       flag("--yes", "-y", "Do not ask for confirmation, not even of new host keys");
   static final Option JAR = value("--jar", "path", "The skep to install (default: this one)");
@@ -73,7 +69,7 @@ final class HostsOptions {
           EVEN,
           INSTALL,
           OPEN_FIREWALL,
-          ENCRYPT,
+          EncryptFlag.OPTION,
           YES,
           JAR,
           RUNTIME);

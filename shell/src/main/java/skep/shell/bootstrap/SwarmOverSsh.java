@@ -41,7 +41,6 @@ import skep.common.VersionConflicts;
 import skep.common.VolumesApi;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
-import skep.model.ClusterSpec;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -51,6 +50,7 @@ import skep.model.TunnelUse;
 import skep.protocol.OtherSide;
 import skep.protocol.model.VolumeInfo;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
+import skep.shell.swarm.EncryptFlag;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -191,7 +191,7 @@ final class SwarmOverSsh implements SwarmAdmin {
             .with("AdvertiseAddr", work.advertise() + ":" + work.port())
             .withFilled("DefaultAddrPool", Value.ofTexts(work.pool().ranges()))
             .withFilled("SubnetSize", Value.of(work.pool().maskLength()))
-            .with("Spec", work.isEncrypted() ? spec : withEncryption(spec, false));
+            .with("Spec", work.isEncrypted() ? spec : EncryptFlag.set(spec, false));
     enter(host, ManagersApi.init(JsonText.write(request)));
   }
 
@@ -245,14 +245,8 @@ final class SwarmOverSsh implements SwarmAdmin {
           return write(
               manager,
               ManagersApi.update(
-                  now.at("Version.Index").number(), withEncryption(now.get("Spec"), isOn)));
+                  now.at("Version.Index").number(), EncryptFlag.set(now.get("Spec"), isOn)));
         }));
-  }
-
-  private static Value withEncryption(Value spec, boolean isOn) {
-    var labels = new TreeMap<>(spec.get("Labels").fields());
-    labels.put(ClusterSpec.ENCRYPT_LABEL, Value.of(String.valueOf(isOn)));
-    return spec.with("Labels", new Value.Fields(labels));
   }
 
   /// The encryption as a manager has stored it, also without a quorum.

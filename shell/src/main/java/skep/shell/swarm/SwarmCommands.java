@@ -98,10 +98,7 @@ public final class SwarmCommands {
                     "--dispatcher-heartbeat",
                     "duration",
                     "Dispatcher heartbeat period (default 1s)"),
-                flag(
-                    "--encrypt",
-                    "",
-                    "Encrypt all traffic between the nodes (true|false, default true)"),
+                EncryptFlag.OPTION,
                 flag("--force-new-cluster", "", "Force create a new cluster from current state"),
                 IngressSettings.DEADLINE,
                 IngressSettings.GRACE,

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -23,7 +22,6 @@ import skep.common.UserError.FileTrouble;
 import skep.common.Wait;
 import skep.health.ProblemKind;
 import skep.model.Cluster;
-import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Node;
 import skep.model.NodeDescription.TlsInfo;
@@ -47,7 +45,7 @@ public final class SwarmTrustCommands {
   static final Option CERT_EXPIRY =
       value(
           "--cert-expiry", "duration", "Validity period for node certificates (default 2160h0m0s)");
-  private static final String ENCRYPT = "--encrypt";
+  private static final String ENCRYPT = EncryptFlag.OPTION.name();
   private static final String ENCRYPT_PORTS = "--encrypt-ports";
   private static final String METRICS = "--metrics-addr";
   private static final String SOCKET_ACCESS = "--socket-access";
@@ -127,10 +125,7 @@ public final class SwarmTrustCommands {
                     "--dispatcher-heartbeat",
                     "duration",
                     "Dispatcher heartbeat period (default 1s)"),
-                flag(
-                    ENCRYPT,
-                    "",
-                    "Encrypt all traffic between the nodes (true|false, default true)"),
+                EncryptFlag.OPTION,
                 flag(
                     ENCRYPT_PORTS,
                     "",
@@ -359,9 +354,7 @@ public final class SwarmTrustCommands {
       spec = spec.with("EncryptionConfig.AutoLockManagers", arguments.isOn("--autolock"));
     }
     if (arguments.has(ENCRYPT)) {
-      var labels = new LinkedHashMap<>(spec.get("Labels").fields());
-      labels.put(ClusterSpec.ENCRYPT_LABEL, Value.of(String.valueOf(arguments.isOn(ENCRYPT))));
-      spec = spec.with("Labels", new Value.Fields(labels));
+      spec = EncryptFlag.set(spec, arguments.isOn(ENCRYPT));
     }
     if (arguments.has(ENCRYPT_PORTS)) {
       spec = spec.with("SkepEncryptPorts", arguments.isOn(ENCRYPT_PORTS));

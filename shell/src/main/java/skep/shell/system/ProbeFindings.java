@@ -373,7 +373,11 @@ final class ProbeFindings {
                 run.result().detail()),
         run.result().detail().contains("refused")
             ? "check that the task listens on this port, and on all addresses"
-            : "allow %s between the nodes in your provider's firewall and in the hosts' own rules".formatted(Node.isTunnelAddress(probe.address()) ? Node.TUNNEL_PORT + "/udp" : "32768-60999/tcp"));
+            : "allow %s between the nodes in your provider's firewall and in the hosts' own rules"
+                .formatted(
+                    Node.isTunnelAddress(probe.address())
+                        ? Node.TUNNEL_PORT + "/udp"
+                        : "32768-60999/tcp"));
   }
 
   private static Finding egress(Run run) {

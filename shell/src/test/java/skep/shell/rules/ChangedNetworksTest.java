@@ -1,6 +1,5 @@
 package skep.shell.rules;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.Network;
@@ -128,7 +128,8 @@ final class ChangedNetworksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"''", "null", "'false'"})
-  void a_network_that_asks_for_encryption_later_keeps_it_whatever_the_setting(String value) throws IOException {
+  void a_network_that_asks_for_encryption_later_keeps_it_whatever_the_setting(String value)
+      throws IOException {
     write(1, "");
     skep("up").exits(0);
     var container = swarm.container(name + "_db");

@@ -1,8 +1,5 @@
 package skep.shell.system;
 
-import skep.cluster.overlay.Overlay;
-import skep.core.reconcile.World;
-import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
 
@@ -25,7 +22,10 @@ import skep.client.ApiPath;
 import skep.client.IngressPort;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
+import skep.cluster.overlay.Overlay;
+import skep.core.reconcile.World;
 import skep.model.ModelJson;
+import skep.model.TunnelUse;
 import skep.protocol.Probe;
 import skep.protocol.ProbeReport;
 import skep.shell.FakeApi;
@@ -299,7 +299,8 @@ class DoctorCommandTest {
     var able = World.node("m1");
     able = able.withDescription(able.description().withDataPath(Overlay.SIMULATED.dataPath()));
 
-    assertThat(SwarmFindings.tunnels(TunnelUse.ALL, List.of(able, Views.node("m2", "ready")))).isEmpty();
+    assertThat(SwarmFindings.tunnels(TunnelUse.ALL, List.of(able, Views.node("m2", "ready"))))
+        .isEmpty();
     assertThat(SwarmFindings.tunnels(TunnelUse.IDLE, List.of(able, able))).isEmpty();
     assertThat(SwarmFindings.tunnels(TunnelUse.ALL, List.of(able, Views.node("m2", "down"))))
         .extracting(Finding::grade)

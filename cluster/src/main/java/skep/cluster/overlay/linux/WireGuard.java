@@ -22,8 +22,6 @@ final class WireGuard {
 
   private static final System.Logger LOG = System.getLogger(WireGuard.class.getName());
 
-  private static final String PROBE = "skepwg0";
-
   private static final String DESCRIPTION = "tunnel of skep's encrypted networks";
 
   /// Units stop in reverse order, and containers need the tunnel until they have ended.
@@ -102,10 +100,7 @@ final class WireGuard {
   }
 
   private boolean isSupported() {
-    isInKernel = Subprocess.system("ip", "link", "add", PROBE, "type", "wireguard").run().isOk();
-    if (isInKernel) {
-      Subprocess.system("ip", "link", "del", PROBE).run();
-    }
+    isInKernel = WireGuardSupport.hasModule();
     return isInKernel || HostCommands.isInstalled("wireguard-go");
   }
 

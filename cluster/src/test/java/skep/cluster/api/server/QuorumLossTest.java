@@ -1,7 +1,5 @@
 package skep.cluster.api.server;
 
-import skep.core.reconcile.World;
-import skep.model.TunnelUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.cluster.api.SampleSwarm.request;
 
@@ -32,11 +30,13 @@ import skep.cluster.api.SampleSwarm;
 import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.manager.StoreException;
 import skep.core.SampleGroup;
+import skep.core.reconcile.World;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.health.GroupView;
 import skep.health.GroupView.RaftRole;
 import skep.model.ModelJson;
+import skep.model.TunnelUse;
 import skep.model.Webhook;
 import skep.protocol.ManagerReport;
 import skep.protocol.ManagerReport.HeardNodes;
@@ -215,8 +215,10 @@ class QuorumLossTest {
     assertThat(kinds(status())).doesNotContain("tunnel-missing");
     var cluster = manager.state().cluster().orElseThrow();
 
-    manager.write(
-        draft -> { draft.put(cluster.withTunnelUse(TunnelUse.ALL)); draft.put(World.node("bare")); });
+    manager.write(draft -> {
+      draft.put(cluster.withTunnelUse(TunnelUse.ALL));
+      draft.put(World.node("bare"));
+    });
 
     assertThat(kinds(status())).contains("tunnel-missing");
   }

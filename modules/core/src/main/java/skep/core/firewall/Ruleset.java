@@ -35,15 +35,18 @@ public sealed interface Ruleset permits Ufw, Firewalld {
     return PortAccess.of(PortRange.of(port), rules(), isOpenByDefault());
   }
 
-  /// Whether the rules admit clients to the port, and only those that a rule of the host's owner has
-  /// chosen for this port in particular. The owner may have chosen everybody.
+  /// Whether the rules admit clients to the port, and only those that a rule of the host's owner
+  /// has chosen for this port in particular. The owner may have chosen everybody.
   default boolean isAllowedByOwner(PublishedPort port) {
     var naming =
         rules().stream().filter(rule -> !rule.isOwn() && rule.names(PortRange.of(port))).toList();
     return switch (access(port).kind()) {
       case RESTRICTED -> true;
       case OPEN, FILTERED ->
-          PortAccess.of(PortRange.of(port), naming, false).kind().compareTo(PortAccess.Kind.FILTERED) <= 0;
+          PortAccess.of(PortRange.of(port), naming, false)
+                  .kind()
+                  .compareTo(PortAccess.Kind.FILTERED)
+              <= 0;
       case CLOSED, DENIED -> false;
     };
   }
@@ -78,7 +81,11 @@ public sealed interface Ruleset permits Ufw, Firewalld {
   default Optional<PortFault> databaseFault(PublishedPort port) {
     return switch (access(port).kind()) {
       case OPEN, FILTERED ->
-          Optional.of(new PortFault(port, PortFault.DATABASE_RESTRICTED, "%s has a rule that allows %s from everywhere".formatted(name(), port)))
+          Optional.of(
+                  new PortFault(
+                      port,
+                      PortFault.DATABASE_RESTRICTED,
+                      "%s has a rule that allows %s from everywhere".formatted(name(), port)))
               .filter(_ -> isAllowedByOwner(port));
       case RESTRICTED ->
           fault(port).map(it -> new PortFault(port, PortFault.DATABASE_RESTRICTED, it.text()));

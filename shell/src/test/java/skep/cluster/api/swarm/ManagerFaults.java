@@ -1,6 +1,5 @@
 package skep.cluster.api.swarm;
 
-import skep.core.reconcile.World;
 import static skep.shell.Views.NOW;
 
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.TreeMap;
 import skep.client.SwarmStatus.Manager;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.orchestrator.Capacity;
+import skep.core.reconcile.World;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.health.GroupView;
@@ -23,7 +23,6 @@ import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.protocol.ManagerReport;
 import skep.protocol.ManagerReport.HeardNodes;
-import skep.shell.Views;
 
 /// The problems that [StatusProblems] finds in a swarm whose managers have every fault.
 public final class ManagerFaults {
@@ -42,7 +41,7 @@ public final class ManagerFaults {
     draft.put(
         ModelJson.read(Cluster.class, "{\"ID\":\"id\",\"Spec\":{\"SkepEncryptPorts\":true}}"));
     draft.put(World.node("n1"));
- draft.put(World.node("n2"));
+    draft.put(World.node("n2"));
     var leader = Optional.of("stalled");
     var sight =
         new GroupView(

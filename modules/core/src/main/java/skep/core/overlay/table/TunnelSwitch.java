@@ -65,7 +65,9 @@ public final class TunnelSwitch implements Reconciler {
   public static Optional<Obstacle> lackOf(Node node) {
     var path = node.description().dataPath();
     if (path.isEmpty()) {
-      return Optional.of(new Obstacle("cannot have overlay networks", "on %s: skep doctor".formatted(node.name())));
+      return Optional.of(
+          new Obstacle(
+              "cannot have overlay networks", "on %s: skep doctor".formatted(node.name())));
     }
     if (path.get().tunnelKey().isEmpty()) {
       return Optional.of(
