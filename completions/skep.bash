@@ -145,19 +145,19 @@ _skep() {
     choices='backup create home inspect ls mv old-copies promote prune restic restore rm snapshots update verify'
     ;;
   'bootstrap add')
-    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
+    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --encrypt --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
     takes=' --cluster --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --role --label '
     ;;
   'bootstrap adopt')
-    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --encrypt --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --keep --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --encrypt --yes -y --jar --runtime --format --verbose --dry-run --keep --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --keep --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
-    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --encrypt --yes -y --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap init')
@@ -165,7 +165,7 @@ _skep() {
     takes=' --cluster --swarm --identity -i --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap plan')
-    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --encrypt --yes -y --jar --runtime --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
     takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap reboot')
@@ -173,7 +173,7 @@ _skep() {
     takes=' --cluster --swarm --ssh-config --identity -i --host-keys --format --balancer-wait --timeout '
     ;;
   'bootstrap replace')
-    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'
+    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --install-docker --open-firewall --encrypt --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'
     takes=' --cluster --swarm --ssh-config --identity -i --host-keys --jar --runtime --format '
     ;;
   'bootstrap reset')
@@ -181,7 +181,7 @@ _skep() {
     takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --format --host --confirm '
     ;;
   'bootstrap resume')
-    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --help'
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --encrypt --yes -y --jar --runtime --format --verbose --dry-run --help'
     takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format '
     ;;
   'bootstrap rm')
@@ -710,7 +710,7 @@ _skep() {
     takes=' --revision --timeout '
     ;;
   'swarm init')
-    flags='--advertise-addr --autolock --availability --cert-expiry --data-path-addr --data-path-port --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --force-new-cluster --ingress-deadline --ingress-grace --listen-addr --no-service --task-history-limit --help'
+    flags='--advertise-addr --autolock --availability --cert-expiry --data-path-addr --data-path-port --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --dry-run --encrypt --force-new-cluster --ingress-deadline --ingress-grace --listen-addr --no-service --task-history-limit --help'
     takes=' --advertise-addr --availability --cert-expiry --data-path-addr --data-path-port --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --listen-addr --task-history-limit --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm join')
@@ -744,7 +744,7 @@ _skep() {
     flags='--dry-run --quiet -q --rotate --help'
     ;;
   'swarm update')
-    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-host-check --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --detach -d --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --no-wait --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --help'
+    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-host-check --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --detach -d --dispatcher-heartbeat --dry-run --encrypt --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --no-wait --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --help'
     takes=' --acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm recover')
