@@ -3,6 +3,7 @@ package skep.cluster.ingress.nft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import skep.bootstrap.host.FactsScript;
@@ -11,7 +12,7 @@ import skep.core.overlay.plan.Tunnel;
 
 /// Bootstrap cannot depend on the daemon's modules, so it has copies of what it tests on hosts.
 final class GuardPreflightTest {
-  private static TreeSet<String> words(String text) {
+  private static Set<String> words(String text) {
     return new TreeSet<>(List.of(text.replaceAll("\"[^\"\n]*\"", "").split("\\W+")));
   }
 
