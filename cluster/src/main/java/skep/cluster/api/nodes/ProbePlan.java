@@ -31,7 +31,6 @@ final class ProbePlan {
   private static final int RAFT_PORT_OFFSET = 7800 - 2377;
   private static final int DNS_PORT = 53;
 
-  private final ClusterState state;
   private final IngressFacts facts;
   private final IngressTable ingress;
   private final List<Node> ring;
@@ -40,7 +39,7 @@ final class ProbePlan {
   private final List<OverlayNetwork> networks;
 
   ProbePlan(ClusterState state, IngressFacts facts) {
-    this.state = state;
+
     this.facts = facts;
     this.ingress = IngressRouter.table(state, 0);
     this.ring =
