@@ -302,7 +302,7 @@ public final class CapacityBenchmark {
 
   private void form(String socket) {
     if (socket.equals(SKEP)) {
-      skep.form("manager", "manager");
+      skep.formUnencrypted("manager", "manager");
       return;
     }
     var first = skep.host(1);

@@ -120,8 +120,18 @@ record Skep(Lab lab) {
   ///
   /// @param roles `worker` or `manager`, for host 2 and the ones after it
   void form(String... roles) {
+    form(() -> {}, roles);
+  }
+
+  /// For measurements beside Docker's swarm mode, which does not encrypt by default.
+  void formUnencrypted(String... roles) {
+    form(() -> ok(1, "swarm", "update", "--encrypt=false"), roles);
+  }
+
+  private void form(Runnable beforeJoins, String... roles) {
     IntStream.rangeClosed(1, roles.length + 1).parallel().forEach(this::startDaemonEarly);
     ok(1, "swarm", "init", "--advertise-addr", host(1).address());
+    beforeJoins.run();
     for (int number = 2; number <= roles.length + 1; number++) {
       join(number, roles[number - 2]);
     }

@@ -219,7 +219,7 @@ public final class SwarmBenchmark {
   private void form(Side side, String... roles) {
     switch (side) {
       case SKEP -> {
-        skep.form(roles);
+        skep.formUnencrypted(roles);
       }
       case ENGINES -> throw new IllegalArgumentException("they form none");
       case DOCKER -> {
