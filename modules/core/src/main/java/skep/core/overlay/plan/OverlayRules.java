@@ -77,7 +77,10 @@ final class OverlayRules {
             + (own.networks().isEmpty() ? "" : vxlanGuard(own))
             + tunnel.map(OverlayRules::tunnelGuard).orElse("")
             + "}\n"
-            + tunnel.filter(Tunnel::hasPorts).map(OverlayRules::proxySources).orElse("");
+            + tunnel
+                .filter(Tunnel::hasPorts)
+                .map(it -> proxySources(it) + largeReplies(it))
+                .orElse("");
     var version = "rules_%08x".formatted(text.hashCode());
     return new OverlayPlan.Rules(
         version, begin + text + "add chain bridge skep %s\n".formatted(version));
@@ -163,6 +166,20 @@ final class OverlayRules {
         }
         """
             .formatted(Tunnel.RANGE, list(pairs));
+  }
+
+  /// Lets the kernel fragment a task's UDP reply that is too large for the tunnel. Tasks send with
+  /// "don't fragment", so they would lose a reply each time that they learn the path's MTU.
+  private static String largeReplies(Tunnel tunnel) {
+    return """
+    table ip skep_ports {
+      chain replies {
+        type filter hook prerouting priority filter; policy accept;
+        ip daddr %s ip protocol udp ip length > %d ip frag-off 0x4000 ip frag-off set 0
+      }
+    }
+    """
+        .formatted(Tunnel.RANGE, tunnel.portsMtu());
   }
 
   /// Lowers the MSS of TCP connections from and to this node in networks whose MTU its routes do

@@ -200,7 +200,9 @@ class OverlayPlanTest {
     assertThat(plan.rules().orElseThrow().text())
         .contains(
             "udp dport != 51871 accept\n    ip saddr { 192.0.2.2, 203.0.113.2 } accept\n    drop\n",
-            "snat to ip saddr map { 198.18.0.2 : 10.0.0.2 }");
+            "snat to ip saddr map { 198.18.0.2 : 10.0.0.2 }")
+        .as("a large UDP reply is fragmented")
+        .contains("ip protocol udp ip length > 1420 ip frag-off 0x4000 ip frag-off set 0");
   }
 
   @Test
