@@ -2,6 +2,9 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static skep.lab.Vm.TIMEOUT;
+import static skep.lab.Vm.ssh;
+import static skep.lab.Vm.vm;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class VmTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(30);
-
   /// Each request takes time from the guest's only CPU.
   private static final Duration POLL = Duration.ofSeconds(5);
 
@@ -132,15 +133,6 @@ final class VmTest {
             "SKEP_SSH_CONFIG=" + vm("ssh-config").ok(),
             program.toString());
     return Result.of(TIMEOUT, Stream.concat(start, Stream.of(line.split(" "))).toList()).ok();
-  }
-
-  private static String ssh(String command) {
-    return vm("ssh", command).ok();
-  }
-
-  private static Result vm(String... words) {
-    var script = Files.isRegularFile(Path.of("vm")) ? "./vm" : "lab/vm";
-    return Result.of(TIMEOUT, Stream.concat(Stream.of(script), Stream.of(words)).toList());
   }
 
   /// The test runs for long, so its log shows where it is.
