@@ -230,7 +230,7 @@ final class KernelTunnelTest {
         .formatted(number, mtu);
   }
 
-  /// A driver with its own `/run/netns`. It ends with the guest.
+  /// A driver with its own `/run/netns`.
   private static final class Node {
     final int number;
     private final Process process;
@@ -249,6 +249,8 @@ final class KernelTunnelTest {
           new ProcessBuilder(Vm.command("ssh", command))
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
+      // ssh does not notice the guest's power cut.
+      Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "ssh-kill"));
     }
 
     String json() {
