@@ -81,7 +81,9 @@ final class DatabasePortsTest {
     skep(up("shop", NEW, "")).ok();
     await("the port is closed again", () -> all.stream().noneMatch(host -> isOpen(host, NEW)));
 
-    sh(one, "ufw allow from 203.0.113.0/24 to any port %d proto tcp".formatted(NEW));
+    // The hosts see this machine at the address of their gateway.
+    var office = one.address().replaceFirst("\\d+$", "1");
+    sh(one, "ufw allow from %s to any port %d proto tcp".formatted(office, NEW));
     await("the owner's rule opens the port", () -> isOpen(one, NEW));
     assertThat(isOpen(two, NEW)).isFalse();
     assertThat(status("shop")).doesNotContain("ports gap", "failing");

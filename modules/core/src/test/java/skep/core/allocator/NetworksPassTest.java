@@ -119,7 +119,7 @@ class NetworksPassTest {
     assertThat(world.state().tasks().values())
         .allSatisfy(task ->
             assertThat(task.status().err())
-                .contains("no encrypted networks (install wireguard-tools) on 2 nodes"));
+                .contains("(install wireguard-tools, or see skep status) on 2 nodes"));
 
     var node = world.state().node("n2").orElseThrow();
     var able =

@@ -19,6 +19,7 @@ import skep.core.store.StoredObjects;
 import skep.health.NetworkWarnings;
 import skep.health.NetworkWarnings.NetworkWarning;
 import skep.model.AddressPool;
+import skep.model.ClusterSpec;
 import skep.model.HostRouting;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -39,7 +40,10 @@ class NetworkUnderlayTest {
   private final World world = new World().nodes("n1");
 
   NetworkUnderlayTest() {
-    world.put(StoredObjects.cluster().withAddressPool(AddressPool.DEFAULT));
+    var clear =
+        ClusterSpec.defaults()
+            .withLabels(new TreeMap<>(Map.of(ClusterSpec.ENCRYPT_LABEL, "false")));
+    world.put(StoredObjects.cluster().withSpec(clear).withAddressPool(AddressPool.DEFAULT));
   }
 
   private static Node node(int mtu, HostRouting routing) {
@@ -104,6 +108,13 @@ class NetworkUnderlayTest {
         };
 
     assertThat(create(fields).storedMtu()).contains(mtu);
+  }
+
+  @Test
+  void a_new_network_leaves_room_for_the_tunnel_unless_encryption_is_off() {
+    world.put(StoredObjects.cluster(), node(1500, HostRouting.UNKNOWN));
+
+    assertThat(create("").storedMtu()).contains(1370);
   }
 
   @Test

@@ -22,7 +22,8 @@ class OverlayTableTest {
       """
       {"Version":7,"Base":0,\
       "Nodes":[{"ID":"n1","Address":"192.0.2.11","Number":0,"TunnelKey":"",\
-      "PortTunnelMTU":0,"Sources":[]}],"RemovedNodes":[],\
+      "PortTunnelMTU":0,"Sources":[],"SwarmAddress":"192.0.2.11","TestsTunnel":false}],\
+      "RemovedNodes":[],\
       "Networks":[{"ID":"net0","Settings":{"Name":"app0","VXLAN":5000,\
       "Subnets":[{"Subnet":"10.0.0.0/24","Gateway":"10.0.0.1"}],"MTU":1450,\
       "Internal":false,"Attachable":true,"Encrypted":false,"Port":4789,\
@@ -48,7 +49,7 @@ class OverlayTableTest {
   void a_table_of_level_1_is_read_without_a_stored_mtu_or_a_check_of_routes() {
     var added = ",\"MTUStored\":true,\"AvoidsRoutes\":true";
     var old =
-        JSON.replace(",\"Sources\":[]", "")
+        JSON.replace(",\"Sources\":[],\"SwarmAddress\":\"192.0.2.11\",\"TestsTunnel\":false", "")
             .replace(added, "")
             .replace(",\"Hostname\":\"\"", "")
             .replace(",\"Stack\":\"\",\"Starting\":[],\"Stopping\":[]", "")
