@@ -235,9 +235,13 @@ public record IngressFacts(
     /// Kind of a database's port that the host's owner has restricted or denied by a rule.
     public static final String DATABASE_RESTRICTED = "DATABASE_RESTRICTED";
 
+    /// Kind of a confined port that a rule of the host's owner opens to everybody.
+    public static final String DATABASE_OPENED = "DATABASE_OPENED";
+
     /// Whether the node serves the port despite the fault.
     public boolean isServed() {
-      return List.of(DEGRADED, DATABASE_CLOSED, DATABASE_RESTRICTED).contains(kind);
+      return List.of(DEGRADED, DATABASE_CLOSED, DATABASE_RESTRICTED, DATABASE_OPENED)
+          .contains(kind);
     }
   }
 

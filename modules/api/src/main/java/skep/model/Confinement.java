@@ -19,15 +19,23 @@ public record Confinement(
     internalNetworks = Fields.list(internalNetworks);
   }
 
-  /// Includes the mode, because a port that changes to host mode would bypass the firewall.
+  /// A port with another published number is a new port. So is one that changes to host mode,
+  /// because it would bypass the firewall.
   public static String key(PortConfig port) {
-    return port.target() + " " + port.publishMode();
+    return "%d:%s %s".formatted(port.publishedPort(), port.target(), port.publishMode());
+  }
+
+  /// A port that is not in the spec as such has its number from the allocator.
+  private boolean isKeptOpen(ServiceSpec spec, PortConfig port) {
+    return keptOpen.contains(key(port))
+        || (!spec.endpointSpec().ports().contains(port)
+            && keptOpen.contains(key(port.withPublishedPort(0))));
   }
 
   /// Projects in place follow Compose, which publishes a database but no internal service.
   boolean confines(ServiceSpec spec, PortConfig port) {
     return PrivatePorts.isPrivate(spec, port, internalNetworks)
-        && !keptOpen.contains(key(port))
+        && !isKeptOpen(spec, port)
         && (!spec.rules().keepsContainer() || PrivatePorts.isInternal(spec, internalNetworks));
   }
 }

@@ -111,11 +111,12 @@ public final class PrivatePorts {
         var forward =
             "reach it with `skep forward %s %d`, or ".formatted(spec.name(), port.targetPort());
         notes.add(
-            "%s publishes %s on the nodes' loopback address only%s; %sopen it to everybody with the label %s"
+            "%s publishes %s on the nodes' loopback address only%s%s; %sopen it to everybody with the label %s"
                 .formatted(
                     spec.name(),
                     name(port),
                     cause(port, "because"),
+                    port.isHostMode() ? "" : ", except where a firewall rule of yours allows it",
                     port.protocol().equals("tcp") ? forward : "",
                     declaring(spec, port)));
       } else if (isPrivate(spec, port, List.of())) {
@@ -148,6 +149,10 @@ public final class PrivatePorts {
   /// The label that declares `port` public, besides the ports that are already.
   private static String declaring(ServiceSpec spec, PortConfig port) {
     var ports = new ArrayList<>(declared(spec));
+    // The label takes the container's number, and users may have tried the published one.
+    ports.removeIf(number ->
+        spec.endpointSpec().ports().stream()
+            .noneMatch(it -> number.equals(String.valueOf(it.targetPort()))));
     ports.add(String.valueOf(port.targetPort()));
     return LABEL + "=" + String.join(",", ports);
   }

@@ -56,8 +56,7 @@ final class ProjectAddresses {
             : scheme + "://" + name + (isDefault ? "" : ":" + port.publishedPort());
     boolean isLoopback = name.startsWith("127.") || name.equals("[::1]");
     return isLoopback && !isAtHost
-        ? new ProjectAddress(
-            service, address + " on the nodes only" + forwardHint(service, port), 0)
+        ? new ProjectAddress(service, address + " on the nodes" + forwardHint(service, port), 0)
         : new ProjectAddress(service, address, scheme.isEmpty() ? 0 : WebPorts.rank(port));
   }
 

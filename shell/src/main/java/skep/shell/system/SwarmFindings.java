@@ -23,7 +23,7 @@ import skep.health.problems.ProblemList;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
-import skep.model.NodeDescription.DataPath;
+import skep.model.NodeDescription;
 import skep.model.TunnelUse;
 import skep.protocol.EngineSocketTask;
 import skep.protocol.UserRequests.LoginCheck;
@@ -216,8 +216,11 @@ public final class SwarmFindings {
     }
     var slow =
         ready.stream()
-            .filter(
-                node -> node.description().dataPath().filter(DataPath::isTunnelInKernel).isEmpty())
+            .filter(node ->
+                node.description()
+                    .dataPath()
+                    .filter(NodeDescription.DataPath::isTunnelInKernel)
+                    .isEmpty())
             .map(Node::name)
             .sorted()
             .toList();

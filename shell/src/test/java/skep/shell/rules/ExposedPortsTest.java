@@ -31,7 +31,7 @@ final class ExposedPortsTest {
           + " is public on purpose, add skep.public-ports=5432 to deploy.labels";
   private static final String OPEN = "neither ufw nor firewalld protects it on node1";
   private static final String CONFINED =
-      "shop_db publishes PostgreSQL's port 5432 as 15432 on the nodes' loopback address only; reach it with `skep forward shop_db 5432`, or open it to everybody with the label skep.public-ports=5432";
+      "shop_db publishes PostgreSQL's port 5432 as 15432 on the nodes' loopback address only, except where a firewall rule of yours allows it; reach it with `skep forward shop_db 5432`, or open it to everybody with the label skep.public-ports=5432";
 
   @AutoClose private VirtualSwarm swarm;
   @TempDir Path directory;

@@ -107,6 +107,7 @@ public record IngressView(ClusterState state, IngressFacts facts) {
     return switch (fault.kind()) {
       case PortFault.DATABASE_RESTRICTED -> FirewallCover.RESTRICTED;
       case PortFault.DATABASE_CLOSED, PortFault.BLOCKED -> FirewallCover.CLOSED;
+      case PortFault.DATABASE_OPENED -> FirewallCover.OPEN;
       default -> FirewallCover.UNKNOWN;
     };
   }

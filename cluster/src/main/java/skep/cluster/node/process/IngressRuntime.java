@@ -379,7 +379,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     servedFirewall = firewall();
     var faults = listen(table);
     firewall.ifPresent(host -> host.publish(FirewallState.toOpen(table, faults)));
-    return servedFirewall.faults(servedFirewall.served(table), faults);
+    return servedFirewall.faults(table, faults);
   }
 
   private List<PortFault> listen(IngressTable table) {

@@ -35,6 +35,7 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.health.GroupView;
 import skep.health.GroupView.RaftRole;
+import skep.model.ClusterSpec;
 import skep.model.ModelJson;
 import skep.model.TunnelUse;
 import skep.model.Webhook;
@@ -56,6 +57,15 @@ class QuorumLossTest {
 
   /// Waits for a leader far longer than any test here takes.
   private final SwarmApi api = api(Await.LIMIT.multipliedBy(10));
+
+  /// The sample's nodes are of an earlier release, so a pending switch would be in each list of
+  /// problems.
+  @BeforeEach
+  void turnEncryptionOff() {
+    var cluster = manager.state().cluster().orElseThrow();
+    var labels = new TreeMap<>(Map.of(ClusterSpec.ENCRYPT_LABEL, "false"));
+    manager.write(draft -> draft.put(cluster.withSpec(cluster.spec().withLabels(labels))));
+  }
 
   private SwarmApi api(Duration timeout) {
     return new SwarmApi(
@@ -216,7 +226,7 @@ class QuorumLossTest {
     var cluster = manager.state().cluster().orElseThrow();
 
     manager.write(draft -> {
-      draft.put(cluster.withTunnelUse(TunnelUse.ALL));
+      draft.put(cluster.withSpec(ClusterSpec.defaults()).withTunnelUse(TunnelUse.ALL));
       draft.put(World.node("bare"));
     });
 

@@ -147,6 +147,10 @@ class HostFirewallTest {
     assertThat(served.routes().getFirst().options().hostIps())
         .containsExactly(isLoopback ? "127.0.0.1" : "0.0.0.0");
     assertThat(FirewallState.toOpen(served, List.of())).isEmpty();
+    assertThat(
+            state.faults(table, List.of()).stream()
+                .anyMatch(it -> it.kind().equals(PortFault.DATABASE_OPENED)))
+        .isEqualTo(rule.startsWith("allow tcp 8080 0.0.0.0/0 any 0.0.0.0/0"));
     assertThat(FirewallState.NONE.served(table)).isEqualTo(table);
     assertThat(FirewallState.UNREAD.served(table)).isEqualTo(table);
   }

@@ -89,7 +89,7 @@ public record FirewallState(
     var faults = new TreeMap<PublishedPort, PortFault>();
     ofDataPath.forEach(fault -> faults.putIfAbsent(fault.port(), fault));
     var routes = table.byPort();
-    for (var port : listening(table, ofDataPath)) {
+    for (var port : listening(served(table), ofDataPath)) {
       var options = Optional.ofNullable(routes.get(port)).map(PortRoute::options);
       fault(port, options.orElse(RouteOptions.NONE))
           .ifPresent(own -> faults.merge(port, own, FirewallState::graver));
@@ -109,6 +109,10 @@ public record FirewallState(
               : new PortFault(port, PortFault.PENDING, "reading the firewall's rules"));
     }
     var fault = options.isDatabase() ? rules.get().databaseFault(port) : rules.get().fault(port);
+    if (fault.isEmpty() && options.isConfined()) {
+      var text = "%s has a rule that allows %s from everywhere".formatted(rules.get().name(), port);
+      fault = Optional.of(new PortFault(port, PortFault.DATABASE_OPENED, text));
+    }
     // skep may be about to delete its rule, or the operator may have added one a moment ago.
     boolean isLeftClosed = options.isLeftClosed();
     if (isLeftClosed ? handled.contains(port) : fault.isPresent() && !handled.contains(port)) {

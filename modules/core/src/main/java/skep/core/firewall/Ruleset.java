@@ -80,13 +80,7 @@ public sealed interface Ruleset permits Ufw, Firewalld {
   /// not advise opening it.
   default Optional<PortFault> databaseFault(PublishedPort port) {
     return switch (access(port).kind()) {
-      case OPEN, FILTERED ->
-          Optional.of(
-                  new PortFault(
-                      port,
-                      PortFault.DATABASE_RESTRICTED,
-                      "%s has a rule that allows %s from everywhere".formatted(name(), port)))
-              .filter(_ -> isAllowedByOwner(port));
+      case OPEN, FILTERED -> Optional.empty();
       case RESTRICTED ->
           fault(port).map(it -> new PortFault(port, PortFault.DATABASE_RESTRICTED, it.text()));
       case DENIED ->

@@ -114,6 +114,16 @@ class OpenedPortsTest {
   }
 
   @Test
+  void an_earlier_port_is_confined_when_its_number_changes_but_not_for_an_allocated_number() {
+    var automatic = PortConfig.of("tcp", 5005, 0, "ingress");
+    world.service(spec(automatic, PortConfig.of("tcp", 9229, 9229, "ingress"))).run();
+
+    change(_ -> spec(automatic, PortConfig.of("tcp", 9229, 19_229, "ingress")));
+
+    assertThat(listening()).containsExactly(30_000);
+  }
+
+  @Test
   void a_manager_of_0_10_can_store_a_service_that_has_nothing_new_to_confine() {
     world.service(spec(POSTGRES)).run();
     change(spec -> spec.withTaskTemplate(spec.taskTemplate().withImage("db:2")));

@@ -24,16 +24,21 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
   private static final int NODES_NAMED = 3;
 
   /// Returns the exposed ports of a service, except those that the host owner's firewall rules
-  /// restrict on every node.
-
+  /// restrict on every node. A confined port counts if such a rule opens it to everybody.
   public static List<ExposedPort> of(Service service, SwarmView swarm) {
     var spec = service.spec();
     var internal =
         swarm.objects().networks().values().stream().filter(it -> it.spec().isInternal());
-    return PrivatePorts.exposed(service, internal.map(Network::id).toList()).stream()
+    var exposed = PrivatePorts.exposed(service, internal.map(Network::id).toList());
+    return spec.endpointSpec().ports().stream()
+        .filter(port -> exposed.contains(port) || service.confines(port))
         .map(port -> new ExposedPort(spec, port, reports(spec, port, swarm.ports())))
-        .filter(it -> !it.isRestricted())
+        .filter(it -> exposed.contains(it.port()) ? !it.isRestricted() : it.isOpenSomewhere())
         .toList();
+  }
+
+  private boolean isOpenSomewhere() {
+    return nodes.stream().anyMatch(it -> it.firewall().orElseThrow() == FirewallCover.OPEN);
   }
 
   private static List<IngressPort.OnNode> reports(
@@ -83,7 +88,7 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
       case OPEN -> "neither ufw nor firewalld protects it";
       case UNKNOWN -> "skep does not know whether a firewall protects it";
       case CLOSED -> "the firewall blocks it";
-      case RESTRICTED -> "your own rule decides about it";
+      case RESTRICTED -> "your own rule restricts it";
     };
   }
 

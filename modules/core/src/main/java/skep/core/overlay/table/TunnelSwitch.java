@@ -13,7 +13,7 @@ import skep.model.Cluster;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.model.NodeDescription.DataPath;
+import skep.model.NodeDescription;
 import skep.model.NodeDescription.TunnelReport;
 import skep.model.TunnelUse;
 
@@ -136,7 +136,10 @@ public final class TunnelSwitch implements Reconciler {
   }
 
   private static TunnelReport report(Node node) {
-    return node.description().dataPath().flatMap(DataPath::tunnel).orElse(TunnelReport.NONE);
+    return node.description()
+        .dataPath()
+        .flatMap(NodeDescription.DataPath::tunnel)
+        .orElse(TunnelReport.NONE);
   }
 
   private static String names(ClusterState state, Predicate<Node> filter) {
