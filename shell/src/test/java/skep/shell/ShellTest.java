@@ -220,6 +220,7 @@ class ShellTest {
            Expiry Duration: 3 months
           Worker Access: full
           Socket Access: read
+          Encrypted Networks: false
           Encrypted Ports: false
           Root Rotation In Progress: false
           Node Address: 10.0.0.1
