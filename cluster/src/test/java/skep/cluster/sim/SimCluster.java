@@ -34,6 +34,7 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.ClusterBuilder;
+import skep.model.ClusterSpec;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -161,8 +162,12 @@ final class SimCluster {
     return IntStream.rangeClosed(1, count).mapToObj(number -> "h" + number).toList();
   }
 
+  /// The simulated nodes send no packets, so they could not test a tunnel.
   private static Cluster firstCluster(Instant now) {
-    return ClusterBuilder.builder().id("cluster").createdAt(now).updatedAt(now).build();
+    var spec =
+        ClusterSpec.defaults()
+            .withLabels(new TreeMap<>(Map.of(ClusterSpec.ENCRYPT_LABEL, "false")));
+    return ClusterBuilder.builder().id("cluster").spec(spec).createdAt(now).updatedAt(now).build();
   }
 
   void runAgents(Agents given) {
