@@ -134,7 +134,7 @@ final class ExposedPortsTest {
   @Test
   void a_router_on_a_private_entry_point_is_closed_until_its_label_changes() throws IOException {
     var labels =
-        "environment: {RUN: http 80 200 hello}, labels: ['traefik.http.routers.r.rule=Host(`a.test`)', traefik.http.services.s.loadbalancer.server.port=80, %s]";
+        "command: variable RUN, environment: {RUN: http 80 200 hello}, labels: ['traefik.http.routers.r.rule=Host(`a.test`)', traefik.http.services.s.loadbalancer.server.port=80, %s]";
     var advice = "traefik.http.routers.r.entrypoints=web";
 
     var up = run("up", labels.formatted("traefik.http.routers.r.entrypoints=vpn"));
