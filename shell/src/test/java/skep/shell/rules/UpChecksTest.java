@@ -116,13 +116,13 @@ final class UpChecksTest {
   @Test
   void a_port_narrows_to_its_family_without_a_restart() throws IOException {
     int port = freePort();
-    var project = project("four", "web: {<<: *base, ports: ['%d:5432']}".formatted(port));
+    var project = project("four", "web: {<<: *base, ports: ['%d:25']}".formatted(port));
     var up = project.line("compose up -d --wait");
     swarm.skep(up).exits(0);
     assertThat(swarm.skep("service ls").out()).contains("*:" + port);
     var web = swarm.container("four_web");
 
-    project("four", "web: {<<: *base, ports: ['0.0.0.0:%d:5432']}".formatted(port));
+    project("four", "web: {<<: *base, ports: ['0.0.0.0:%d:25']}".formatted(port));
 
     assertThat(swarm.skep(up).exits(0).err()).contains("all -> IPv4 only", "no restart");
     assertThat(swarm.running("four_web")).containsExactly(web);
