@@ -89,6 +89,13 @@ public record TaskSpec(
     return CanonicalSpec.of(this);
   }
 
+  /// Returns the bytes of memory that a task is expected to use: its reservation, or else its limit.
+  /// The result is 0 if the spec has neither.
+  public long memoryEstimate() {
+    long reserved = resources.reservations().memoryBytes();
+    return reserved > 0 ? reserved : resources.limits().memoryBytes();
+  }
+
   public TaskSpec withImage(String image) {
     return withContainerSpec(containerSpec.withImage(image));
   }
@@ -146,7 +153,7 @@ public record TaskSpec(
     }
   }
 
-  /// Limits of a task's resources (ignored by the scheduler), and reservations on its node.
+  /// Limits of a task's resources, which exclude no node, and reservations on its node.
   ///
   /// @param swapBytes beyond the limit of memory; -1: unlimited
   /// @param memorySwappiness 0 to 100
