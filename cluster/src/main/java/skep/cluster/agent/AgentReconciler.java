@@ -183,7 +183,7 @@ public final class AgentReconciler {
           end(
               TaskState.FAILED,
               "starting",
-              TaskReason.of(kind, "starting container failed: " + failure.error()),
+              TaskReason.of(kind, StatusTexts.START_FAILED + failure.error()),
               seen,
               now);
       case EngineOperation.Pull _, EngineOperation.Create _ ->

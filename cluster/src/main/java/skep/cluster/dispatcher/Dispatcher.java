@@ -247,12 +247,16 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     var nodeId = link.peerNodeId();
     var session = sessions.get(nodeId);
     if (session != null && session.link().equals(link)) {
-      sessions.remove(nodeId);
-      tables.closed(nodeId);
-      liveness.closed(nodeId);
-      if (!isStopping) {
-        leader.nodeSeen(nodeId, NodeState.DISCONNECTED, "the node's session broke", "");
-      }
+      disconnect(nodeId, "the node's session broke");
+    }
+  }
+
+  private void disconnect(String nodeId, String why) {
+    sessions.remove(nodeId);
+    tables.closed(nodeId);
+    liveness.closed(nodeId);
+    if (!isStopping) {
+      leader.nodeSeen(nodeId, NodeState.DISCONNECTED, why, "");
     }
   }
 
@@ -577,6 +581,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// Marks as Down the nodes whose agent or Docker Engine has been missing for too long.
   private void checkNodes() {
     long now = liveness.now();
+    liveness.countSilent(node -> {
+      var session = sessions.get(node.id());
+      return session == null || 2 * session.silentNanos(now) >= liveness.silenceLimit(node.id());
+    });
 
     for (var node : store.state().nodes().values()) {
       repeatLostReports(node);
@@ -600,7 +608,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
               node.id(), NodeState.DISCONNECTED, "it has not connected to the new leader", "");
         }
       } else if (session.silentNanos(now) >= limit) {
-        markDown(node);
+        if (liveness.isSpared(node)) {
+          disconnect(node.id(), "most nodes fell silent at once, so the leader waits a minute");
+        } else {
+          markDown(node);
+        }
         session.link().close();
       } else if (session.isEngineGoneFor(limit, now) && !session.isCalledDown()) {
         session.callDown();
@@ -629,7 +641,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         && !node.status().message().equals(engineDownMessage(session))) {
       leader.nodeSeen(node.id(), NodeState.DOWN, engineDownMessage(session), "");
     }
-    if (!session.description().equals(node.description())) {
+    if (!store.state().storable(session.description()).equals(node.description())) {
       leader.nodeDescribed(node.id(), session.description());
     }
     session

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.Store;
@@ -24,6 +25,8 @@ import skep.model.Node.NodeState;
 /// - Timeouts are longer while a daemon is known to be starting. On a slow host, a daemon needs
 ///   more than a minute to start, and then pauses for seconds while it loads classes.
 /// - Timeouts are also longer while many nodes connect at once, as after an election.
+/// - If most nodes, and at least two, fall silent together, the leader's own link is the likely
+///   cause. These nodes are then Disconnected for a minute before they are Down.
 /// - Time in which the leader itself was stalled does not count against any node; see [#now].
 /// - An instance serves one term of leadership, and is used only on the dispatcher's event loop.
 final class Liveness {
@@ -52,6 +55,9 @@ final class Liveness {
   /// stalled and could not receive heartbeats.
   private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(1);
 
+  /// How long the leader waits when most nodes fall silent together.
+  private static final Duration MASS_SILENCE = Duration.ofMinutes(1);
+
   private final EventLoop loop;
   private final Store store;
   private final Supplier<Duration> heartbeat;
@@ -75,6 +81,9 @@ final class Liveness {
   /// forgets the deadline when the node reconnects. On a slow host, however, the daemon that
   /// reconnects may be the old one, which has yet to stop.
   private final TreeMap<String, Instant> announcedUntil = new TreeMap<>();
+
+  /// The time before which each node of a mass silence is not marked Down, by node id.
+  private final TreeMap<String, Long> sparedUntil = new TreeMap<>();
 
   private final boolean isColdStart;
   private long lastFirstConnection;
@@ -147,6 +156,32 @@ final class Liveness {
     missingSince.put(nodeId, now());
   }
 
+  /// Detects a mass silence. Each of its nodes keeps the extra time when the others return, because
+  /// nodes reconnect a few seconds apart.
+  ///
+  /// @param isSilent whether a node has no session, or is well on its way to its [#silenceLimit]
+  void countSilent(Predicate<Node> isSilent) {
+    var up =
+        store.state().nodes().values().stream()
+            .filter(node -> node.status().state() != NodeState.DOWN)
+            .toList();
+    var silent =
+        up.stream()
+            .filter(node -> connectedInTerm.contains(node.id()) && isSilent.test(node))
+            .filter(node -> !isRestarting(node))
+            .map(Node::id)
+            .toList();
+    sparedUntil.keySet().retainAll(silent);
+    if (silent.size() >= 2 && 2 * silent.size() > up.size()) {
+      silent.forEach(id -> sparedUntil.putIfAbsent(id, now() + MASS_SILENCE.toNanos()));
+    }
+  }
+
+  /// Returns whether the node is part of a mass silence whose minute has not passed.
+  boolean isSpared(Node node) {
+    return now() < sparedUntil.getOrDefault(node.id(), 0L);
+  }
+
   /// Returns for how many nanoseconds a node with a session may be silent, or without its Docker
   /// Engine, before it is Down.
   long silenceLimit(String nodeId) {
@@ -178,7 +213,7 @@ final class Liveness {
   boolean isOverdue(Node node) {
     long now = now();
     long since = missingSince.computeIfAbsent(node.id(), _ -> now);
-    if (now < deadline(node, since) || isRestarting(node)) {
+    if (now < deadline(node, since) || isRestarting(node) || isSpared(node)) {
       return false;
     }
     return !isStartingManager(node)

@@ -15,6 +15,7 @@ import skep.core.dispatch.HostCopies;
 import skep.core.history.FailureCause;
 import skep.core.images.ReplacedImages;
 import skep.core.orchestrator.ContainerOrders;
+import skep.core.orchestrator.NodeFaultKeeper;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
 import skep.core.volumes.VolumeReports;
@@ -99,6 +100,7 @@ final class Observations {
           var next = ContainerOrders.reported(draft.state(), task, status);
           ReplacedImages.record(draft, task, next);
           draft.put(next.withUpdatedAt(now));
+          new NodeFaultKeeper(draft, now).reported(task, next);
         });
   }
 
@@ -132,7 +134,8 @@ final class Observations {
             reported.engineOutage(),
             reported.outdatedManager(),
             reported.bootId().map(Limits::shortened),
-            reported.healthCheckSeconds());
+            reported.healthCheckSeconds(),
+            reported.freeMemoryBytes());
   }
 
   /// Returns the status with its texts cut to a readable length. An implausible timestamp is
@@ -208,7 +211,9 @@ final class Observations {
           boolean isLocal = address.equals("127.0.0.1") && node.managerStatus().isPresent();
           var status = node.status().seen(state, message, isLocal ? node.address() : address);
           if (!status.equals(node.status())) {
-            draft.put(node.withStatus(status).withUpdatedAt(now));
+            var next = node.withStatus(status).withUpdatedAt(now);
+            draft.put(next);
+            new NodeFaultKeeper(draft, now).seen(node.status().state(), next);
           }
         });
   }
@@ -240,7 +245,7 @@ final class Observations {
   }
 
   void description(String nodeId, NodeDescription reported) {
-    var description = bounded(reported);
+    var description = draft.state().storable(bounded(reported));
     draft
         .state()
         .node(nodeId)

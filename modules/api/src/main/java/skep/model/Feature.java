@@ -28,6 +28,9 @@ public record Feature(String name, int level) {
   /// The swarm records its [TunnelUse].
   public static final Feature TUNNEL = new Feature("encryption between the nodes", LEVEL);
 
+  /// A node has [NodeFaults], or its description has its free memory.
+  public static final Feature NODE_RANKING = new Feature("the ranking of nodes", LEVEL);
+
   /// A service has a [Confinement].
   public static final Feature CONFINEMENT =
       new Feature("keeping a private port or router from the outside", LEVEL);

@@ -19,6 +19,7 @@ import skep.model.NodeDescription.AttachedContainer;
 /// @param number of its address in the tunnel of encrypted networks (skep's field); 0: none yet
 /// @param hostId random id that the host sends with each of its joins (skep's field); absent if the
 ///   host or a manager had an earlier version then, and for the node that founded the swarm
+/// @param faults absent if the node has none (skep's field)
 @Json
 @RecordBuilder
 public record Node(
@@ -31,7 +32,8 @@ public record Node(
     @Json.Property("Status") NodeStatus status,
     @Json.Property("ManagerStatus") Optional<ManagerStatus> managerStatus,
     @Json.Property("SkepNumber") int number,
-    @Json.Property("SkepHostID") Optional<String> hostId)
+    @Json.Property("SkepHostID") Optional<String> hostId,
+    @Json.Property("SkepFaults") Optional<NodeFaults> faults)
     implements ClusterObject, NodeBuilder.With {
   public static final ObjectKind<Node> KIND =
       new ObjectKind<>("Node", "NODE", Node.class, Access.READ)
@@ -67,6 +69,7 @@ public record Node(
     status = Fields.or(status, new NodeStatus(NodeState.UNKNOWN, "", ""));
     managerStatus = Fields.option(managerStatus);
     hostId = Fields.option(hostId);
+    faults = Fields.option(faults);
   }
 
   /// Where other nodes reach this one. A manager advertises its address; a worker's address is that

@@ -27,6 +27,8 @@ import java.util.TreeMap;
 /// @param bootId the kernel's id of the host's current boot (skep's field)
 /// @param healthCheckSeconds how often something asks the node's health path, in steps of 5 s
 ///   (skep's field); absent if nothing does, and whenever `bootId` is
+/// @param freeMemoryBytes the most memory that the host has had available in the last minutes, to
+///   within an eighth of its size (skep's field)
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -46,7 +48,8 @@ public record NodeDescription(
     @Json.Property("SkepEngineOutage") Optional<EngineOutage> engineOutage,
     @Json.Property("SkepOutdatedManager") Optional<Boolean> outdatedManager,
     @Json.Property("SkepBootID") Optional<String> bootId,
-    @Json.Property("SkepHealthCheckSeconds") Optional<Integer> healthCheckSeconds)
+    @Json.Property("SkepHealthCheckSeconds") Optional<Integer> healthCheckSeconds,
+    @Json.Property("SkepFreeMemoryBytes") Optional<Long> freeMemoryBytes)
     implements NodeDescriptionBuilder.With {
 
   public NodeDescription {
@@ -66,6 +69,7 @@ public record NodeDescription(
     outdatedManager = Fields.option(outdatedManager).filter(isOutdated -> isOutdated);
     bootId = Fields.option(bootId);
     healthCheckSeconds = Fields.option(healthCheckSeconds);
+    freeMemoryBytes = Fields.option(freeMemoryBytes);
   }
 
   /// Used until the node has reported.

@@ -50,6 +50,22 @@ public final class StatusTexts {
   /// The message of a running task with the cause [CauseKind#NOT_LISTENING].
   public static final String NOT_LISTENING = "started, not listening yet";
 
+  /// The prefix of the error of a task whose container the Engine could not start.
+  public static final String START_FAILED = "starting container failed: ";
+
+  /// Follows a network's name in the error of a task that waits for an address.
+  public static final String NO_FREE_ADDRESS = " has no free address in ";
+
+  /// Matches the errors of a node that works, but lacks a path, device, platform, driver, network
+  /// or number of CPUs that one service asks for. An image that the registry refuses or does not
+  /// have belongs here too, because other nodes may have built it.
+  private static final Pattern OF_ONE_SERVICE =
+      Pattern.compile(
+          "(?i)bind source path does not exist|error mounting|custom device|device driver|CDI device"
+              + "|no matching manifest|exec format error|platform|(plugin|network) .*not found"
+              + "|range of CPUs|access denied|manifest unknown|manifest for|: not found|no such image"
+              + "|removed by someone else");
+
   private static final String WITHOUT_PORT = " is started without its port on ";
   private static final String CANARY = "a canary gets ";
   private static final String PROBE_FAILED = "skep's own last request failed";
@@ -142,6 +158,12 @@ public final class StatusTexts {
 
   public static boolean isWithoutPort(String reason) {
     return reason.contains(WITHOUT_PORT);
+  }
+
+  /// Returns whether the error of a task that could not start says nothing about the tasks of other
+  /// services on its node.
+  public static boolean concernsOneService(String error) {
+    return OF_ONE_SERVICE.matcher(error).find() || isBindFailure(error);
   }
 
   /// Whether the Engine says that it cannot open a host port.

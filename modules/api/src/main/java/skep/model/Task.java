@@ -284,6 +284,12 @@ public record Task(
     return spec.containerSpec().preStopLimit().plus(stopGrace());
   }
 
+  /// Returns whether the task has ended because its node could not pull, create or start it.
+  public boolean failedToStart() {
+    return state() == TaskState.REJECTED
+        || (state() == TaskState.FAILED && status.err().startsWith(StatusTexts.START_FAILED));
+  }
+
   /// Whether the task should run and has not ended.
   public boolean isLive() {
     return desiredState.compareTo(TaskState.RUNNING) <= 0 && !state().isTerminal();

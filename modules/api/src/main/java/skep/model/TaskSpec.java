@@ -89,8 +89,8 @@ public record TaskSpec(
     return CanonicalSpec.of(this);
   }
 
-  /// Returns the bytes of memory that a task is expected to use: its reservation, or else its limit.
-  /// The result is 0 if the spec has neither.
+  /// Returns the bytes of memory that a task is expected to use: its reservation, or else its
+  /// limit. The result is 0 if the spec has neither.
   public long memoryEstimate() {
     long reserved = resources.reservations().memoryBytes();
     return reserved > 0 ? reserved : resources.limits().memoryBytes();

@@ -1,5 +1,6 @@
 package skep.health;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,7 @@ import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
+import skep.model.NodeFaults;
 import skep.model.StatusTexts;
 
 /// Health of a node.
@@ -66,6 +68,21 @@ public record NodeHealth(Node node, String role, int running, int others) {
     return Stream.of(ResourceProblems.disk(node), ResourceProblems.others(node))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /// Returns the repeated fault of a node, to follow its name; empty if it has none.
+  public static Optional<String> fault(Node node, Instant now) {
+    var faults = node.faults().orElse(NodeFaults.NONE);
+    if (faults.failedStarts() > 1 && faults.failsStarts(now)) {
+      return Optional.of(
+          "failed to start %d tasks that then ran on other nodes: %s"
+              .formatted(faults.failedStarts(), faults.error().strip().replace('\n', ' ')));
+    }
+    return faults.isUnstable(now)
+        ? Optional.of(
+            "has gone down %d times within %d minutes"
+                .formatted(NodeFaults.MANY_OUTAGES, NodeFaults.RECENT.toMinutes()))
+        : Optional.empty();
   }
 
   /// What to do about a node that [Node#isCutOff], in place of all advice that gives up its host or

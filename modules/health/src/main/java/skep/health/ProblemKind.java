@@ -95,7 +95,9 @@ public enum ProblemKind {
   /// A user's key expires soon, or has just expired.
   KEY_EXPIRING(Subject.SWARM, Impact.OTHER),
   /// The swarm is to encrypt the traffic between its nodes, and has not switched yet.
-  ENCRYPTION_PENDING(Subject.SWARM, Impact.OTHER);
+  ENCRYPTION_PENDING(Subject.SWARM, Impact.OTHER),
+  /// The node is ready, but has failed to start tasks that other nodes run, or keeps going down.
+  NODE_FAULTY(Subject.NODE, Impact.OTHER);
 
   /// What an error of a kind means for the services that it affects.
   public enum Impact {

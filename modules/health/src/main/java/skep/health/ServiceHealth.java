@@ -55,6 +55,9 @@ public record ServiceHealth(
   /// A failed task is replaced within this time, even if the clocks differ.
   private static final Duration SUCCESSION = Duration.ofMinutes(1);
 
+  /// The leader retries a slot at most this often without a delay.
+  private static final int IMMEDIATE_RETRIES = 4;
+
   private static final Duration SHORTEST_PROOF = Duration.ofSeconds(15);
 
   /// State of a service. Its word is in capitals if it needs attention.
@@ -387,6 +390,9 @@ public record ServiceHealth(
   /// before it.
   private static Optional<TaskHealth> failure(List<TaskHealth> slot) {
     var current = slot.getFirst();
+    if (isTryingAnotherNode(slot)) {
+      return Optional.empty();
+    }
     return slot.stream()
         .limit(2)
         .filter(TaskHealth::isFailed)
@@ -400,6 +406,16 @@ public record ServiceHealth(
                 .filter(_ ->
                     lastEnded(slot)
                         .noneMatch(row -> row.isInterrupted() || hasEndedWithHost(row))));
+  }
+
+  /// Returns whether the slot's current task is an immediate retry of a task that another node
+  /// could not start. That node may be at fault, so the service does not count as failing yet.
+  public static boolean isTryingAnotherNode(List<TaskHealth> slot) {
+    var current = slot.getFirst().task();
+    return current.isLive()
+        && current.startAfter().isEmpty()
+        && current.attempt() <= IMMEDIATE_RETRIES
+        && lastEnded(slot).anyMatch(row -> row.isRetriedElsewhereBy(current));
   }
 
   /// The task that the current one replaces. It need not be the newest of the others, because an
@@ -430,7 +446,9 @@ public record ServiceHealth(
     if (current.attempt() == 0 && slot.size() <= 2) {
       return Optional.empty(); // nearly all slots: there may be thousands
     }
-    if (lastEnded(slot).anyMatch(TaskHealth::isInterrupted)) {
+    var lastFailed = slot.stream().filter(TaskHealth::isFailed).limit(1);
+    if (lastEnded(slot).anyMatch(TaskHealth::isInterrupted)
+        || lastFailed.anyMatch(row -> row.isRetriedElsewhereBy(current))) {
       return Optional.empty();
     }
     var failed =
@@ -516,7 +534,7 @@ public record ServiceHealth(
   public String reason() {
     return isUpdateStopped()
         ? updateMessage()
-        : trouble.map(TaskHealth::error).orElseGet(this::lostRun);
+        : trouble.map(TaskHealth::errorWithNode).orElseGet(this::lostRun);
   }
 
   /// Whether the state is that of an update that is paused, or waits for a dependency.
@@ -534,7 +552,7 @@ public record ServiceHealth(
     for (var row : tasks) {
       var outcome = service.rollout().outcomeDueTo(row.task().id());
       if (outcome.isPresent() && !row.error().isEmpty()) {
-        var error = row.error().replaceFirst("^task: ", "");
+        var error = row.errorWithNode().replaceFirst("^task: ", "");
         return "%s: %s failed: %s".formatted(outcome.get(), row.name(), error);
       }
     }

@@ -165,6 +165,16 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
     return text.strip().replace('\n', ' ');
   }
 
+  /// Returns the [#error], followed by the node's name if that node could not start the task.
+  public String errorWithNode() {
+    return error() + (task.failedToStart() ? " (on %s)".formatted(node) : "");
+  }
+
+  /// Returns whether this task could not start, and `next` follows it on another node.
+  public boolean isRetriedElsewhereBy(Task next) {
+    return task.failedToStart() && !task.nodeId().equals(next.nodeId());
+  }
+
   /// Whether the task's node is Down and no other task replaces it, because it cannot move.
   public boolean isStranded() {
     return isLost && task.isLive() && !error().isEmpty();

@@ -55,7 +55,8 @@ final class DockerDisks implements EngineDisks {
     state = Optional.of(directory);
   }
 
-  /// Adds the first directory whose disk is nearly full, and the resources that are short.
+  /// Adds the first directory whose disk is nearly full, the resources that are short, and the free
+  /// memory.
   NodeDescription check(Info info, NodeDescription node) {
     root = Optional.ofNullable(info.getDockerRootDir()).map(Path::of);
     // The containerd image store, which this driver's name implies, has a directory of its own.
@@ -77,7 +78,8 @@ final class DockerDisks implements EngineDisks {
             .filter(use -> use.kind() == ResourceKind.INODES)
             .map(ResourceUse::directory);
     return node.withFullDisk(Stream.concat(found.stream(), withoutInodes).findFirst())
-        .withShortages(shortages);
+        .withShortages(shortages)
+        .withFreeMemoryBytes(resources.freeMemory());
   }
 
   /// Names inodes in an error of the Engine that blames the space.

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,11 +33,16 @@ final class HostResources {
 
   private static final String NUMBER = "^(\\d+)";
 
+  /// The agent describes its node every 20 s, so these samples cover ten minutes.
+  private static final int MEMORY_SAMPLES = 30;
+
   private final Path proc;
   private final Path cgroups;
   private final Function<Path, Inodes> inodes;
   private List<ResourceUse> shortages = List.of();
   private Optional<Path> proxy = Optional.empty();
+  private final Deque<Long> memorySamples = new ArrayDeque<>();
+  private Optional<Long> freeMemory = Optional.empty();
 
   HostResources(Path root, Function<Path, Inodes> inodes) {
     this.proc = root.resolve("proc");
@@ -57,6 +65,27 @@ final class HostResources {
     }
     shortages = List.copyOf(found);
     return shortages;
+  }
+
+  /// Returns the most memory that was available at the recent calls. The highest sample counts, so
+  /// that a task which fills the memory until it is killed does not make its host look small. The
+  /// result changes only in steps of an eighth of the host's memory, to spare the managers' log.
+  synchronized Optional<Long> freeMemory() {
+    try {
+      var file = proc.resolve("meminfo");
+      memorySamples.add(1024 * number(file, "^MemAvailable: +(\\d+)"));
+      if (memorySamples.size() > MEMORY_SAMPLES) {
+        memorySamples.remove();
+      }
+      long step = 1024 * number(file, "^MemTotal: +(\\d+)") / 8;
+      long most = Collections.max(memorySamples);
+      if (freeMemory.filter(reported -> Math.abs(reported - most) < step).isEmpty()) {
+        freeMemory = Optional.of(most);
+      }
+    } catch (IOException _) {
+      // Without free file descriptors nothing can be read, so the last result stands.
+    }
+    return freeMemory;
   }
 
   private Optional<ResourceUse> shortage(ResourceKind kind, String directory) {

@@ -25,6 +25,7 @@ import skep.model.Network.NetworkMember;
 import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Service.VirtualIp;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
 import skep.model.TaskSpec;
@@ -313,8 +314,7 @@ public final class NetworkAddresses {
       var next = pool.own(given).or(pool::next);
       if (next.isEmpty()) {
         throw new NoneFree(
-            "network %s has no free address in %s"
-                .formatted(network.get().name(), pool.subnet.toString()));
+            "network " + network.get().name() + StatusTexts.NO_FREE_ADDRESS + pool.subnet);
       }
       addresses.add(next.get());
     }

@@ -33,7 +33,12 @@ public record OneShotProgress(boolean isComplete, Optional<TaskHealth> failed, b
             .toList();
     var mode = service.spec().mode();
     long wanted = mode.isReplicated() ? mode.replicas() : Math.max(1, slots.size());
-    var failed = open.stream().flatMap(List::stream).filter(TaskHealth::isFailed).findFirst();
+    var failed =
+        open.stream()
+            .filter(slot -> !ServiceHealth.isTryingAnotherNode(slot))
+            .flatMap(List::stream)
+            .filter(TaskHealth::isFailed)
+            .findFirst();
     // Stored tasks may include a restart of such a one-shot by an earlier version of skep.
     boolean isOnce = ComposeOrder.of(service.spec()).role() == OrderRole.ONCE;
     boolean hasEnded =

@@ -358,7 +358,7 @@ public final class RolloutJudge {
   }
 
   private static String error(TaskHealth row) {
-    return row.error().replaceFirst("^task: ", "");
+    return row.errorWithNode().replaceFirst("^task: ", "");
   }
 
   /// Returns a failed rollout if a task has exceeded its [StartTimeout] or its `post_start` hook

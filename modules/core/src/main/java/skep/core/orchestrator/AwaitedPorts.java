@@ -48,25 +48,39 @@ public record AwaitedPorts(List<String> ports) {
 
   /// Returns the ports on one of which a task must listen before it gets connections. This applies
   /// to a task that replaces no serving task, as after a crash, a `scale` or a failover. The task
-  /// counts as running meanwhile. The members of a cluster are exempt, because they must reach each
-  /// other in order to start.
+  /// counts as running meanwhile. Outside `skep up`, only the successor of a silent task waits. The
+  /// members of a cluster are exempt, because they must reach each other in order to start.
   public static AwaitedPorts beforeConnections(ClusterState state, Service service, Task task) {
     boolean isDue =
         task.state() != TaskState.RUNNING
             || task.status().cause().kind() == CauseKind.NOT_LISTENING;
     if (!isDue
         || !task.isLive()
-        || !appliesTo(service, task)
+        || !RolloutLabels.of(service.labels()).awaitsPorts()
+        || UpdateOrder.isInHostNetwork(task.spec())
         || ServiceCluster.isMember(service)
-        || ComposeOrder.of(service.spec()).isOneShot()
-        || state.tasksOfService(service.id()).values().stream()
-            .noneMatch(other -> other.isLive() && !other.name().equals(task.name()))
+        || ComposeOrder.of(service.spec()).isOneShot()) {
+      return NONE;
+    }
+    var others = state.tasksOfService(service.id()).values().stream().filter(Task::isLive);
+    if (!Handover.appliesTo(service)) {
+      return task.endpoint().ports().isEmpty() || others.noneMatch(it -> isSilentIn(task, it))
+          ? NONE
+          : new AwaitedPorts(declared(service, task));
+    }
+    var declared = declared(service, task);
+    if (others.noneMatch(
+            it -> !it.name().equals(task.name()) || (!declared.isEmpty() && isSilentIn(task, it)))
         || predecessor(state, service, task).isPresent()
         || UpdateOrder.sharesNetwork(state, service, task.spec())) {
       return NONE;
     }
-    var declared = declared(service, task);
     return declared.isEmpty() ? ANY_PORT : new AwaitedPorts(declared);
+  }
+
+  /// Returns whether `other` waits on a silent node for `successor` to serve in its slot.
+  private static boolean isSilentIn(Task successor, Task other) {
+    return other.slot() == successor.slot() && other.slot() > 0 && LostContact.isNoted(other);
   }
 
   private static boolean appliesTo(Service service, Task task) {

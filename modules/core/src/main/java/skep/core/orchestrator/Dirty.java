@@ -25,6 +25,7 @@ import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.model.Trial;
 import skep.model.Volume;
 
@@ -232,6 +233,8 @@ public record Dirty(
   private static boolean isStep(Task before, Task after) {
     return before.desiredState() == after.desiredState()
         && !LostContact.isNoted(after)
+        && !LostContact.isNoted(before)
+        && before.status().cause().kind() != CauseKind.NOT_LISTENING
         && before.order().equals(after.order())
         && before.status().manual().equals(after.status().manual())
         && before.status().restarts().equals(after.status().restarts())

@@ -8,6 +8,7 @@ import java.util.Optional;
 import skep.core.members.Member;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
+import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
@@ -55,7 +56,7 @@ public final class GlobalReconciler implements Reconciler {
       } else if (isHeld(slot)) {
         if (mayStay(service, node.get())) {
           wanted.add(slot);
-        } else if (!keeper.isPassFull()) {
+        } else if (!keeper.isPassFull() && !awaitsMatchingNode(inputs.state(), service, slot)) {
           slot.tasks().forEach(task -> keeper.stop(task, ConstraintEnforcer.REASON));
         }
       }
@@ -76,6 +77,15 @@ public final class GlobalReconciler implements Reconciler {
       }
       keeper.fill(slot, "node " + node.name() + " has no task");
     }
+  }
+
+  /// Returns whether the slot's task runs on, because an update has constraints that no node meets.
+  private static boolean awaitsMatchingNode(ClusterState state, Service service, Slot slot) {
+    var task = slot.newest().orElseThrow();
+    return task.state() == TaskState.RUNNING
+        && NodeFitness.evictionReason(state, task).isEmpty()
+        && state.nodes().values().stream()
+            .noneMatch(node -> NodeFitness.meetsConstraints(service, node));
   }
 
   private static boolean isOrphanedMember(SlotKeeper keeper, Slot slot) {

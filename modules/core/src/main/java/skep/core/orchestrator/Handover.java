@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeOrder;
@@ -44,14 +45,42 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
     if (!appliesTo(service)) {
       return List.of();
     }
+    return slots(state, service).flatMap(slot -> of(state, service, slot).stream()).toList();
+  }
+
+  private static Stream<Slot> slots(ClusterState state, Service service) {
     var tasks = state.tasksOfService(service.id()).values();
     var slots =
         service.spec().mode().isReplicated()
             ? Slot.byNumber(tasks).values()
             : Slot.byNode(tasks).values();
-    return slots.stream()
-        .flatMap(slot -> of(state, service, slot.in(state, service)).stream())
+    return slots.stream().map(slot -> slot.in(state, service));
+  }
+
+  /// Returns the slots of a stop-first update under Swarm's rules whose old task [#awaitsNode]. Of
+  /// the steps of a handover, they share only the placement of the successor.
+  public static List<Handover> awaitingNode(ClusterState state, Service service) {
+    if (appliesTo(service) || service.updateStatus().isEmpty()) {
+      return List.of();
+    }
+    return slots(state, service)
+        .flatMap(slot ->
+            slot.tasks().stream()
+                .skip(1)
+                .map(old -> new Handover(state, service, old, slot.tasks().getFirst())))
+        .filter(it -> awaitsNode(state, service, it.old, it.successor))
+        .filter(it -> !UpdateOrder.startsFirst(state, service, it.old))
         .toList();
+  }
+
+  /// Returns whether `old`, of a service under Swarm's rules, keeps running because `successor` has
+  /// no node yet.
+  static boolean awaitsNode(ClusterState state, Service service, Task old, Task successor) {
+    return !appliesTo(service)
+        && !service.spec().mode().isJob()
+        && successor.isLive()
+        && successor.state().compareTo(TaskState.ASSIGNED) < 0
+        && staysRunning(state, old);
   }
 
   static Optional<Handover> of(ClusterState state, Service service, Slot slot) {
@@ -169,10 +198,22 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
 
   /// Whether the first two steps are done.
   boolean isPrepared() {
-    return isWaitingToStart()
-        && isSuccessorConnected()
-        && (!needsProbe()
-            || old.probe().filter(probe -> probe.successorId().equals(successor.id())).isPresent());
+    return isWaitingToStart() && isSuccessorConnected() && (!needsProbe() || isProbed());
+  }
+
+  private boolean isProbed() {
+    return old.probe().filter(probe -> probe.successorId().equals(successor.id())).isPresent();
+  }
+
+  /// Returns whether the old task had to stop first, but the successor was allowed to start without
+  /// the steps, because the old task's node was silent.
+  boolean hasSkippedStop() {
+    return successor.isLive()
+        && successor.desiredState() == TaskState.RUNNING
+        && successor.state().compareTo(TaskState.ASSIGNED) >= 0
+        && !isProbed()
+        && !isSameVersion(state, service, old, successor)
+        && !order().isStartFirst();
   }
 
   private boolean isSuccessorConnected() {

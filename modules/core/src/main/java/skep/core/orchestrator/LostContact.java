@@ -22,11 +22,16 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
+import skep.spec.DataMounts;
 import skep.spec.StartTimeout;
 
-/// A running task that no other node could take stays assigned while its node is Down, so that its
-/// container survives a loss of contact. This reconciler says so in the task's status. So does a
-/// starting task that [StartTimeout#protects].
+/// Keeps tasks assigned to a node that is Down, so that their containers survive a loss of contact.
+/// As a reconciler, this class says so in the status of each such task.
+///
+/// - A running task that no other node could take waits for its node ([#keeps]). So does a starting
+///   task that [StartTimeout#protects].
+/// - Any other running task without data gets a successor at once, and stays until that successor
+///   serves ([#outlastsSilence]). If the node returns first, the task keeps its slot.
 ///
 /// A desired state never moves back, so such a task is not told to stop. If its container ended
 /// with the host, it counts as shut down: a reboot must not end a service that restarts only on
@@ -65,6 +70,35 @@ public final class LostContact implements Reconciler {
     return mode.isReplicated()
         ? isBound(state, service.get(), task, node, _ -> true)
         : !mode.isJob();
+  }
+
+  /// Returns whether `task` may stay beside its successor, because its node is silent or has only
+  /// just returned. A returned node needs a moment to report whether the container has survived.
+  ///
+  /// Tasks that must run beside other services are excluded, because their group would be split if
+  /// only some of its successors were ready in time.
+  static boolean outlastsSilence(ClusterState state, Service service, Task task) {
+    if (task.slot() == 0 || !task.isLive() || task.containerState() != TaskState.RUNNING) {
+      return false;
+    }
+    var node = task.nodeId().flatMap(state::node);
+    boolean isSilent =
+        node.filter(it ->
+                it.status().state() == NodeState.DOWN
+                    ? !StatusTexts.hasNodeLeft(it.status().message())
+                    : isNoted(task) && !service.isOutdated(task, state::node))
+            .isPresent();
+    if (!isSilent || NodeFitness.isDrainedOf(state, task, node.orElseThrow())) {
+      return false;
+    }
+    var facts = new VolumeFacts(state);
+    return !Relocation.isRunOnce(service)
+        && !ServiceCluster.isMember(service)
+        && !facts.isSingleWriter(service)
+        && facts.needs(task).isEmpty()
+        && DataMounts.writableBinds(task.spec().containerSpec()).isEmpty()
+        && !UpdateOrder.sharesNetwork(state, service, task.spec())
+        && TiedGroup.of(facts, service).isEmpty();
   }
 
   /// Whether no other node than `node`, which is not open, could take `task`.
@@ -179,9 +213,12 @@ public final class LostContact implements Reconciler {
 
   private static void explain(Inputs inputs, Task task, Node node, PlanBuilder plan) {
     var status = task.status();
-    if (node.status().state() == NodeState.DOWN
-        && task.isLive()
-        && keeps(inputs.state(), task, node)) {
+    boolean isSilent = node.status().state() == NodeState.DOWN && task.isLive();
+    if (isSilent && inputs.state().hasSuccessor(task)) {
+      var text =
+          "node %s is down; this task stays until its successor is ready".formatted(node.name());
+      status = TaskReason.of(CauseKind.CONTACT_LOST, text).in(status.withMessage(MESSAGE));
+    } else if (isSilent && keeps(inputs.state(), task, node)) {
       status = reason(inputs.state(), task, node).in(status.withMessage(MESSAGE));
     } else if (node.status().state() == NodeState.DISCONNECTED
         && task.isLive()
@@ -189,7 +226,7 @@ public final class LostContact implements Reconciler {
       // Its node may be back before it is Down, and is READY before it has reported on its tasks.
       var text = "node %s does not answer".formatted(node.name());
       status = TaskReason.of(CauseKind.CONTACT_LOST, text).in(status.withMessage(MESSAGE));
-    } else if (!isNoted(task)) {
+    } else if (isSilent || !isNoted(task)) {
       return;
     } else if (!status.err().isEmpty()) {
       status = TaskReason.of(CauseKind.CONTACT_LOST, "").in(status);

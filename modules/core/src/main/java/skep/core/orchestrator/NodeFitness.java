@@ -25,7 +25,7 @@ import skep.spec.DataMounts;
 ///
 /// - A node that is Unknown or Disconnected keeps its tasks, but gets no new ones.
 /// - A node that is Down loses its tasks, except those that [LostContact] keeps, mainly because no
-///   other node could run them.
+///   other node could run them. A task without data leaves only when its successor serves.
 /// - A removed or drained node loses all its tasks. A rebooting node loses the tasks that can run
 ///   elsewhere.
 /// - A task also leaves a working node that no longer meets the task's constraints, or lacks the

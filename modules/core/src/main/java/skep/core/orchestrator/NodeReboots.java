@@ -17,10 +17,13 @@ import skep.spec.DataMounts;
 public final class NodeReboots {
   private NodeReboots() {}
 
-  /// Whether `task` has to leave `node` before the reboot. A task that would get no successor runs
-  /// as long as it can.
+  /// Whether `task` has to leave `node` before the reboot. A job or one-shot that would get no
+  /// successor runs as long as it can.
   static boolean evicts(ClusterState state, Task task, Node node) {
-    return restarts(task, node) && !needs(state, task, node);
+    return node.isRebooting()
+        && (restarts(task, node)
+            || state.service(task.serviceId()).filter(Relocation::isRunOnce).isEmpty())
+        && !needs(state, task, node);
   }
 
   /// Whether `task` gets a successor when the reboot of `node` ends it, even if its failures have

@@ -111,7 +111,9 @@ public record ReleaseCrashes(
     var start = release.changesServices() ? release.startedAt() : Instant.EPOCH;
     var from = Stream.concat(Stream.of(start), others().flatMap(it -> readyAt(it).stream()));
     var countsFrom = Collections.max(from.toList());
-    int count = Restarts.failures(last.asEnded(), last.updatedAt());
+    long count =
+        Restarts.failures(last.asEnded(), last.updatedAt())
+            - slot.tasks().stream().filter(Task::failedToStart).count();
     if (count < CRASHES_MAX
         || excuses(last)
         || crashes.getLast().updatedAt().isBefore(countsFrom)) {

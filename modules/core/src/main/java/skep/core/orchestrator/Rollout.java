@@ -16,6 +16,7 @@ import skep.model.RolloutState.Rolling;
 import skep.model.RolloutState.Settled;
 import skep.model.Service;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -25,6 +26,8 @@ import skep.spec.DataMounts;
 /// running task is replaced at once. The others are replaced in groups of the update's parallelism,
 /// each after the previous group is running, or in a {@link Wave}. {@link UpdateProgress} handles
 /// failures; a paused update replaces nothing.
+///
+/// An old task is stopped only once its successor is sure of a node.
 ///
 /// A new task without a node holds the update back, since the template may fit nowhere. That does
 /// not apply to an old task whose node would accept the new template: replacing it loses no
@@ -82,6 +85,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
       var task = slot.newest().orElseThrow();
       if (!isUpdatable(slot, task)) {
         var kept = keeper.keep(slot);
+        freeAddress(keeper, slots, slot, kept);
         boolean isStuck = Slot.lacksNode(kept) && !makeRoom(keeper, slot, kept);
         if (isInFlight(slot, kept)) {
           if (isStuck) {
@@ -113,11 +117,47 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
       } else if (isNext && isDue(slot)) {
         boolean isHeldBack = parallelism > 0 && inFlight + unplaced.size() >= parallelism;
         if (!isHeldBack || losesNoReplica(task, unplaced)) {
-          keeper.replace(slot, CAUSE);
+          replaceRunning(keeper, slot, task);
           inFlight++;
         }
       }
     }
+  }
+
+  /// Stops `old` at once only if the new template needs nothing that `old` does not have, and its
+  /// node accepts the template. Otherwise the scheduler has to place the successor first.
+  private void replaceRunning(SlotKeeper keeper, Slot slot, Task old) {
+    var template = service.taskSpec();
+    var successor = old.withSpec(template).withEndpoint(service.taskEndpoint());
+    if (Handover.appliesTo(service)
+        || (template.hasMountsOf(old.spec())
+            && template.networkIds().equals(old.spec().networkIds())
+            && template.resources().reservations().equals(old.spec().resources().reservations())
+            && room.fitsInPlaceOf(inputs.state(), successor, old))) {
+      keeper.replace(slot, CAUSE);
+    } else {
+      keeper.replaceOncePlaced(slot, CAUSE);
+    }
+  }
+
+  /// Stops the slot's old task if its address is all that `waiting` lacks, unless the update of
+  /// another slot is about to free an address.
+  private void freeAddress(SlotKeeper keeper, List<Slot> slots, Slot slot, Task waiting) {
+    if (waiting.state() != TaskState.NEW
+        || !waiting.status().err().contains(StatusTexts.NO_FREE_ADDRESS)
+        || slots.stream().anyMatch(Rollout::hasTwoAddresses)) {
+      return;
+    }
+    slot.tasks().stream()
+        .filter(old -> NodeFitness.isRunning(inputs.state(), old))
+        .filter(old -> old.spec().networkIds().containsAll(waiting.spec().networkIds()))
+        .filter(old -> room.fitsInPlaceOf(inputs.state(), waiting, old))
+        .forEach(old -> keeper.stop(old, "its replacement needs its address"));
+  }
+
+  private static boolean hasTwoAddresses(Slot slot) {
+    return slot.tasks().stream().filter(task -> task.isLive() && !task.networks().isEmpty()).count()
+        > 1;
   }
 
   /// Whether the slot's task runs, and waits for its turn.

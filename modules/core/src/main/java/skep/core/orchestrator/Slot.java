@@ -83,7 +83,7 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
     return tasks.reversed().stream()
         .filter(task -> task.desiredState() == TaskState.RUNNING && !task.id().equals(newest.id()))
         .filter(task ->
-            (Handover.appliesTo(service) && Handover.isSameVersion(state, service, task, newest))
+            (!service.spec().mode().isJob() && Handover.isSameVersion(state, service, task, newest))
                 ? isMoveCancelled(state, task, newest)
                 : isGivenUp
                     || (service.isOutdated(newest, state::node) && canStay(state, service, task)))
@@ -92,10 +92,13 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
   }
 
   /// Whether `old` keeps the slot although `successor` was to take over on another node, as when a
-  /// drained node is activated again.
+  /// drained node is activated again or a silent node returns. A successor that has a node stays
+  /// until the returned node has had the time to report on `old`.
   private static boolean isMoveCancelled(ClusterState state, Task old, Task successor) {
     return successor.desiredState().compareTo(TaskState.RUNNING) > 0
-        || (NodeFitness.isHealthy(state, old) && NodeFitness.evictionReason(state, old).isEmpty());
+        || (NodeFitness.isHealthy(state, old)
+            && NodeFitness.evictionReason(state, old).isEmpty()
+            && (!LostContact.isNoted(old) || successor.nodeId().isEmpty()));
   }
 
   /// Whether `old` keeps the slot when its successor has become outdated. Under `skep up` it does

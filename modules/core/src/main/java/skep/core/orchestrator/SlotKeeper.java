@@ -2,6 +2,7 @@ package skep.core.orchestrator;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -11,15 +12,13 @@ import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.volumes.CopyFacts;
-import skep.core.volumes.UpdateRoom;
-import skep.core.volumes.VolumeFacts;
-import skep.model.ComposeOrder;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskBuilder;
+import skep.model.TaskCause.CauseKind;
 
 /// Decides, slot by slot, which tasks of one service are created, started and stopped.
 ///
@@ -31,7 +30,9 @@ import skep.model.TaskBuilder;
 ///
 /// - A task that ended by itself is replaced after a delay, if its restart policy allows
 ///   ([Restarts]).
-/// - A task that must leave its node ([NodeFitness]) is replaced without a new delay.
+/// - A task that must leave its node ([NodeFitness]) is replaced without a new delay, whatever its
+///   restart policy says. Only jobs and one-shots need their policy's permission.
+/// - A task without data on a silent node stays until its successor serves ([LostContact]).
 /// - By default, a successor waits at desired state READY until its predecessor has stopped or is
 ///   overdue. The successor does not wait for a predecessor on a Down node.
 /// - In a start-first update, the predecessor runs until its successor is running. Services of
@@ -95,9 +96,21 @@ final class SlotKeeper {
       return startIfDue(slot, task);
     }
     if (mayOutlast(slot, task) && getsSuccessor(slot, task)) {
-      return createElsewhere(slot, task, reason.get());
+      return hasLostSuccessor(slot, task) ? task : createElsewhere(slot, task, reason.get());
     }
     return stopOrder.holds(task, plan) ? task : move(slot, task, reason.get());
+  }
+
+  /// Returns whether `silent` has had a successor in this outage of its node, which has ended and
+  /// was not restarted.
+  private boolean hasLostSuccessor(Slot slot, Task silent) {
+    return LostContact.isNoted(silent)
+        && slot.tasks().stream()
+            .filter(other -> !other.createdAt().isBefore(silent.updatedAt()))
+            .filter(other -> Handover.isSameVersion(inputs.state(), service, silent, other))
+            .max(Comparator.comparing(Task::createdAt))
+            .filter(Restarts::endedByItself)
+            .isPresent();
   }
 
   /// Replaces the slot's task with a task of the service's current spec. The old task is stopped
@@ -113,6 +126,14 @@ final class SlotKeeper {
       return old.get();
     }
     return create(slot, Optional.empty(), new Start(Optional.empty(), 0), cause);
+  }
+
+  /// Creates a task of the service's current spec, and leaves the slot's task running until the new
+  /// task has a node.
+  void replaceOncePlaced(Slot slot, String cause) {
+    if (!isPassFull()) {
+      create(slot, Optional.empty(), new Start(Optional.empty(), 0), cause);
+    }
   }
 
   /// Stops a canary whose slot has lost its task of the old version, and starts the old version
@@ -213,11 +234,19 @@ final class SlotKeeper {
       if (task.id().equals(newest.id()) || task.desiredState().compareTo(TaskState.SHUTDOWN) >= 0) {
         continue;
       }
-      if (Handover.mayMove(inputs.state(), service, task)) {
-        if (!awaitsMove(slot, task) && !stopOrder.holds(task, plan)) {
+      if (task.createdAt().isBefore(newest.createdAt())
+          && LostContact.outlastsSilence(inputs.state(), service, task)) {
+        if (isServing(newest) && !NodeFitness.mayBeRunning(inputs.state(), task)) {
+          stop(task, "its node is down, and its successor is ready");
+        }
+      } else if (Handover.mayMove(inputs.state(), service, task)) {
+        if (!awaitsMove(slot, task)
+            && !failedBecauseOfNode(slot, newest)
+            && !stopOrder.holds(task, plan)) {
           stop(task, NodeFitness.evictionReason(inputs.state(), task).orElseThrow());
         }
-      } else if (!(mayOutlast(slot, task) && needsOldTask(slot, newest))) {
+      } else if (!Handover.awaitsNode(inputs.state(), service, task, newest)
+          && !(mayOutlast(slot, task) && needsOldTask(slot, newest))) {
         stop(
             task,
             task.createdAt().isAfter(newest.createdAt())
@@ -225,6 +254,11 @@ final class SlotKeeper {
                 : "the slot has a newer task");
       }
     }
+  }
+
+  private boolean isServing(Task task) {
+    return NodeFitness.isHealthy(inputs.state(), task)
+        && task.status().cause().kind() != CauseKind.NOT_LISTENING;
   }
 
   /// Returns whether `task`, which has to leave its node, should keep serving while its successor
@@ -250,6 +284,9 @@ final class SlotKeeper {
     if (hasCanary() || service.isOutdated(newest, inputs.state()::node)) {
       return true;
     }
+    if (handover.get().hasSkippedStop()) {
+      return false;
+    }
     if (keepsOldTasks() && !newest.state().isTerminal()) {
       return true;
     }
@@ -264,15 +301,18 @@ final class SlotKeeper {
   }
 
   /// Returns whether `task` may keep running after its successor is created, as in a start-first
-  /// update or a [Handover].
+  /// update, in a [Handover], or on a silent node.
   private boolean mayOutlast(Slot slot, Task task) {
+    if (LostContact.outlastsSilence(inputs.state(), service, task)) {
+      return true;
+    }
     if (Handover.appliesTo(service)) {
       return tasksHandingOver(slot).anyMatch(old -> old.id().equals(task.id()));
     }
     return task.isLive()
         && task.state() == TaskState.RUNNING
         && task.desiredState() == TaskState.RUNNING
-        && startsFirst(task)
+        && UpdateOrder.startsFirst(inputs.state(), service, task)
         && NodeFitness.evictionReason(inputs.state(), task).isEmpty();
   }
 
@@ -307,8 +347,17 @@ final class SlotKeeper {
   ///
   /// A task that ended by itself is excluded if its restart policy limits the attempts. The earlier
   /// attempts may have left the policy's time window by now, and a refused restart must stay
-  /// refused.
+  /// refused. The same holds for a successor that was cancelled in favour of such a task.
   private boolean lacksSuccessor(Slot slot, Task task) {
+    var survivor =
+        slot.tasks().stream()
+            .filter(
+                old -> Restarts.endedByItself(old) && old.createdAt().isBefore(task.createdAt()))
+            .filter(old -> old.updatedAt().isAfter(task.updatedAt()))
+            .findFirst();
+    if (survivor.isPresent() && !getsSuccessor(slot, survivor.get())) {
+      return false;
+    }
     boolean countsAsAttempt =
         Restarts.endedByItself(task) && task.spec().restartPolicy().maxAttempts() > 0;
     boolean isOpen =
@@ -318,10 +367,12 @@ final class SlotKeeper {
         || (!Relocation.isRunOnce(service) && failedBecauseOfNode(slot, task));
   }
 
-  /// Returns whether the restart policy, or a planned reboot of its node, entitles `task` to a
-  /// successor.
+  /// Returns whether `task` is entitled to a successor. The restart policy decides if the container
+  /// has ended without skep's doing, or if the service runs once.
   private boolean getsSuccessor(Slot slot, Task task) {
-    return Restarts.allows(service, task, slot.tasks(), inputs.now())
+    boolean isEvicted = !Restarts.endedByItself(task) && !LostContact.hasEndedWithNode(task);
+    return (isEvicted && !Relocation.isRunOnce(service))
+        || Restarts.allows(service, task, slot.tasks(), inputs.now())
         || task.nodeId()
             .flatMap(inputs.state()::node)
             .filter(node -> NodeReboots.replaces(task, node))
@@ -336,7 +387,8 @@ final class SlotKeeper {
   /// only if the task has really ended and its node was not to blame.
   private Task createSuccessor(Slot slot, Task previous) {
     if (failedBecauseOfNode(slot, previous)) {
-      return create(slot, new Start(Optional.empty(), previous.attempt() + 1), "its node is full");
+      return create(
+          slot, new Start(Optional.empty(), previous.attempt() + 1), "its node could not start it");
     }
     if (LostContact.hasEndedWithNode(previous)) {
       return create(slot, new Start(Optional.empty(), 0), "its node is back");
@@ -375,8 +427,8 @@ final class SlotKeeper {
     if (!stop(task, cause)) {
       return task;
     }
-    // A task that stops for the move of a volume is replaced whatever its restart policy says, so
-    // that the service runs after the move as it did before.
+    // A one-shot that stops for the move of a volume is replaced whatever its restart policy says,
+    // so that the project is complete after the move.
     boolean isAllowed =
         getsSuccessor(slot, task)
             || NodeFitness.followedReason(inputs.state(), task).isPresent()
@@ -514,10 +566,12 @@ final class SlotKeeper {
         // times in the future (see createdAt). Such a time must not extend the wait.
         boolean isCreatedInFuture = task.createdAt().isAfter(inputs.now());
         var since = isCreatedInFuture ? task.updatedAt() : task.createdAt();
-        // In a handover, the old task is told to stop only after its successor has pulled the
+        // The old task may be told to stop only after its successor has found a node or pulled the
         // image, which may take long. The timeout therefore counts from the old task's last change.
-        boolean isStoppedLater = Handover.appliesTo(service) && other.updatedAt().isAfter(since);
-        var deadline = (isStoppedLater ? other.updatedAt() : since).plus(timeout);
+        var changed = other.isLive() ? inputs.now() : other.updatedAt();
+        boolean isStoppedLater =
+            changed.isAfter(since) && changed.isBefore(inputs.now().plus(timeout));
+        var deadline = (isStoppedLater ? changed : since).plus(timeout);
         time = deadline.isAfter(time) ? deadline : time;
       }
     }
@@ -530,22 +584,11 @@ final class SlotKeeper {
   private boolean mayStartBeside(Slot slot, Task task, Task leaving) {
     if (leaving.desiredState().compareTo(TaskState.SHUTDOWN) < 0
         || leaving.endpoint().ports().stream().anyMatch(PortConfig::isHostMode)
-        || !startsFirst(leaving)) {
+        || !UpdateOrder.startsFirst(inputs.state(), service, leaving)) {
       return false;
     }
     return !leaving.updatedAt().isAfter(task.createdAt())
         || slot.tasks().stream().anyMatch(other -> mayOutlast(slot, other));
-  }
-
-  /// Returns whether the successor of `old` starts before `old` is stopped.
-  private boolean startsFirst(Task old) {
-    if (Handover.appliesTo(service)) {
-      return !ComposeOrder.of(service.spec()).isOneShot()
-          && UpdateOrder.planned(inputs.state(), service, old).isStartFirst();
-    }
-    return service.updateRules().isStartFirst()
-        && !new VolumeFacts(inputs.state()).isSingleWriter(service)
-        && !UpdateRoom.isLacking(new VolumeFacts(inputs.state()), service, old);
   }
 
   private void put(Task task, String action, String cause) {

@@ -11,6 +11,7 @@ import skep.core.volumes.UpdateRoom;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
+import skep.model.ComposeOrder;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
@@ -44,6 +45,17 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
   /// The order for replacing a task of the service's current version.
   public static UpdateOrder planned(ClusterState state, Service service) {
     return planned(state, service, Optional.empty());
+  }
+
+  /// Returns whether the successor of `old` starts before `old` is stopped, under any rules.
+  static boolean startsFirst(ClusterState state, Service service, Task old) {
+    if (Handover.appliesTo(service)) {
+      return !ComposeOrder.of(service.spec()).isOneShot()
+          && planned(state, service, old).isStartFirst();
+    }
+    return service.updateRules().isStartFirst()
+        && !new VolumeFacts(state).isSingleWriter(service)
+        && !UpdateRoom.isLacking(new VolumeFacts(state), service, old);
   }
 
   private static UpdateOrder planned(ClusterState state, Service service, Optional<Task> old) {

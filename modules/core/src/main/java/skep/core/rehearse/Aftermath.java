@@ -181,7 +181,7 @@ final class Aftermath {
     var facts = new VolumeFacts(state);
     var refusals = new TreeMap<Long, String>();
     for (var task : state.tasksOfService(service.id()).values()) {
-      if (task.isLive() && slots.contains(task.name())) {
+      if (task.isLive() && slots.contains(task.name()) && !state.hasSuccessor(task)) {
         reasons.add(reason(facts, task, refusals));
       }
     }

@@ -134,7 +134,10 @@ final class ClusterRequests {
     if (spec.availability() != Availability.DRAIN) {
       labels.remove(Node.REMOVAL_LABEL);
     }
-    draft.put(node.withSpec(spec.withLabels(labels)).withUpdatedAt(now));
+    // An activation, also of an active node, says that the operator has repaired the node.
+    boolean isActivation = spec.availability() == Availability.ACTIVE && spec.equals(node.spec().withAvailability(Availability.ACTIVE));
+    var updated = isActivation ? node.withFaults(Optional.empty()) : node;
+    draft.put(updated.withSpec(spec.withLabels(labels)).withUpdatedAt(now));
     return node.id();
   }
 

@@ -56,7 +56,11 @@ final class PlannedGaps {
     if (successor.isEmpty()) {
       return false;
     }
-    var predecessor = slot.stream().filter(task -> !task.isLive()).max(LAST_CHANGE);
+    var predecessor =
+        slot.stream()
+            .filter(
+                task -> !task.isLive() || task.status().cause().kind() == CauseKind.CONTACT_LOST)
+            .max(LAST_CHANGE);
     // A task that is still stopping may hold the port or the memory that its successor needs.
     boolean isStopping = predecessor.filter(task -> !task.state().isTerminal()).isPresent();
     if (isStuck(successor.get()) && !isStopping) {

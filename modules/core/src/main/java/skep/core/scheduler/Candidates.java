@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /// Heap of the nodes that passed all filters for a group of equal tasks, best first: fewest faults,
-/// then fewest tasks of the service, then fewest tasks in total, then lowest id. A node's rank is
-/// packed into a long: the order is the preference, and the low bits are the node's index.
+/// then fewest tasks of the service, then the smallest share of memory, then lowest id. A node's
+/// rank is packed into a long: the order is the preference, and the low bits are the node's index.
 final class Candidates {
-  private static final int INDEX_BITS = 20;
-  private static final int TASK_BITS = 20;
+  private static final int INDEX_BITS = 16;
+  private static final int MEMORY_BITS = 24;
   private static final int SERVICE_TASK_BITS = 18;
   private static final int FAULT_BITS = 5;
 
@@ -17,12 +17,16 @@ final class Candidates {
   private final List<NodeFilter> filters;
   private final int[] faults;
   private final OptionalInt turn;
+  private final long claim;
   private long[] heap = new long[16];
   private int size;
 
   /// @param faults by node index
   /// @param turn present when nodes with equal faults take turns, regardless of their tasks
-  Candidates(SchedulerNodes table, List<NodeFilter> filters, int[] faults, OptionalInt turn) {
+  /// @param claim the memory of each task of the group
+  Candidates(
+      SchedulerNodes table, List<NodeFilter> filters, int[] faults, OptionalInt turn, long claim) {
+    this.claim = claim;
     this.table = table;
     this.filters = filters;
     this.faults = faults;
@@ -57,7 +61,7 @@ final class Candidates {
 
   /// Faults of the best node. Must not be empty.
   int bestFaults() {
-    return (int) (heap[0] >>> (SERVICE_TASK_BITS + TASK_BITS + INDEX_BITS));
+    return (int) (heap[0] >>> (SERVICE_TASK_BITS + MEMORY_BITS + INDEX_BITS));
   }
 
   /// The best node got a task: updates its rank, or removes it if it is full.
@@ -82,15 +86,15 @@ final class Candidates {
     long rank = capped(faults[index], FAULT_BITS);
     if (turn.isPresent()) {
       int position = Math.floorMod(index - turn.getAsInt(), table.size());
-      rank = rank << (SERVICE_TASK_BITS + TASK_BITS) | position;
+      rank = rank << (SERVICE_TASK_BITS + MEMORY_BITS) | position;
     } else {
-      rank = rank << SERVICE_TASK_BITS | capped(load.serviceTasks(), SERVICE_TASK_BITS);
-      rank = rank << TASK_BITS | capped(load.tasks(), TASK_BITS);
+      rank = rank << SERVICE_TASK_BITS | capped(load.stayingTasks(), SERVICE_TASK_BITS);
+      rank = rank << MEMORY_BITS | capped(load.memoryShare(claim), MEMORY_BITS);
     }
     return rank << INDEX_BITS | index;
   }
 
-  private static long capped(int value, int bits) {
+  private static long capped(long value, int bits) {
     return Math.min(value, (1 << bits) - 1);
   }
 

@@ -489,9 +489,8 @@ final class DataPlacement {
 
   private Optional<NodeLoad> best(Task task, List<NodeFilter> filters) {
     var retry = retry(task);
-    var faults =
-        table.penalties(
-            table.recentFaults(tasksOf(task.serviceId()), task, inputs.now()), retry.failedNodes());
+    var penalties = new NodePenalties(table, tasksOf(task.serviceId()), task, inputs.now());
+    var faults = facts.needs(task).isEmpty() ? penalties.of(retry) : penalties.forNewHome(retry);
     var tree = Scheduler.candidates(table, task, filters, faults, retry.turn());
     if (tree.isEmpty()) {
       return Optional.empty();
@@ -508,7 +507,8 @@ final class DataPlacement {
             .mapToObj(table::load)
             .filter(load -> filters.stream().allMatch(filter -> filter.check(load)))
             .toList();
-    return Optional.of(ProjectNodes.choose(facts, tally, project.get(), task, suitable));
+    return Optional.of(
+        ProjectNodes.choose(facts, tally, project.get(), task, suitable, table::claim));
   }
 
   private Optional<Service> projectService(Task task) {

@@ -89,15 +89,21 @@ final class ProjectNodes {
   }
 
   /// @param suitable not empty, in the order of their ids
+  /// @param claim returns the memory by which a task counts
   static NodeLoad choose(
-      VolumeFacts facts, ProjectTally tally, Service service, Task task, List<NodeLoad> suitable) {
+      VolumeFacts facts,
+      ProjectTally tally,
+      Service service,
+      Task task,
+      List<NodeLoad> suitable,
+      ToLongFunction<Task> claim) {
     return suitable.size() == 1
         ? suitable.getFirst()
-        : new ProjectNodes(facts, tally, service, task).choose(suitable);
+        : new ProjectNodes(facts, tally, service, task).choose(suitable, claim);
   }
 
   /// Each rule decides only among the nodes that the rules before it rank equal.
-  private NodeLoad choose(List<NodeLoad> suitable) {
+  private NodeLoad choose(List<NodeLoad> suitable, ToLongFunction<Task> claim) {
     var previous =
         ProjectTally.newest(
             state, service, old -> old.slot() == task.slot() && HomeSearch.hasStarted(old));
@@ -108,8 +114,7 @@ final class ProjectNodes {
     nodes = best(nodes, load -> ofPeers(Measure.POSITION, load));
     nodes = nodeOf(previous, nodes);
     nodes = best(nodes, load -> ofPeers(Measure.LAST_NODE, load));
-    nodes = withRoomForTheRest(nodes);
-    return best(nodes, load -> -load.tasks()).getFirst();
+    return withRoomForTheRest(nodes, claim).getFirst();
   }
 
   /// A restart stays on its node, which has the image and the stopped container.
@@ -118,8 +123,8 @@ final class ProjectNodes {
   }
 
   /// The first service of a project chooses for all: a node that most of the waiting ones can use,
-  /// and that has room for them together.
-  private List<NodeLoad> withRoomForTheRest(List<NodeLoad> nodes) {
+  /// that has room for them together, and whose memory they would fill least.
+  private List<NodeLoad> withRoomForTheRest(List<NodeLoad> nodes, ToLongFunction<Task> claim) {
     if (nodes.size() == 1) {
       return nodes;
     }
@@ -129,7 +134,9 @@ final class ProjectNodes {
     var devices = peers.stream().map(DeviceNeeds::of).toList();
     var usable = best(nodes, load -> filters.stream().filter(all -> passes(load, all)).count());
     usable = best(usable, load -> devices.stream().filter(d -> d.isMetBy(load.node())).count());
-    return best(usable, load -> hasRoomWith(load, waiting) ? 1 : 0);
+    usable = best(usable, load -> hasRoomWith(load, waiting) ? 1 : 0);
+    long bytes = claim.applyAsLong(task) + waiting.stream().mapToLong(claim).sum();
+    return best(usable, load -> -load.memoryShare(bytes));
   }
 
   /// A preference must not take the room of a waiting service whose data or constraints leave it no

@@ -6,23 +6,26 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
+import skep.spec.StartTimeout;
 
 /// Nodes to avoid, from the consecutive failures of a slot. The age of a failure does not matter,
 /// because the restart delay grows beyond any time limit.
 ///
 /// @param failedNodes a node id for each failure that counts against its node: always when the node
-///   rejected the task or had no space for it, and after {@link #MANY_FAILURES} also when the task
-///   ran and failed, which is more often the fault of the service
+///   could not start the task, and after {@link #MANY_FAILURES} also when the task ran and failed,
+///   which is more often the fault of the service
+/// @param killedOn the id of the node on which the slot's last task ran out of memory
 /// @param turn present when more tasks failed than the history keeps, so the tried nodes are
 ///   unknown: then the nodes take turns, and this is the number of the attempt
-record Retry(List<String> failedNodes, OptionalInt turn) {
+record Retry(List<String> failedNodes, Optional<String> killedOn, OptionalInt turn) {
   static final int MANY_FAILURES = 5;
-  private static final Retry NONE = new Retry(List.of(), OptionalInt.empty());
+  private static final Retry NONE = new Retry(List.of(), Optional.empty(), OptionalInt.empty());
   private static final Comparator<Task> NEWEST_FIRST =
       Comparator.comparing(Task::createdAt).thenComparing(Task::id).reversed();
 
@@ -53,6 +56,10 @@ record Retry(List<String> failedNodes, OptionalInt turn) {
     return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
   }
 
+  static boolean isOutOfMemory(Task task) {
+    return task.status().cause().kind() == CauseKind.OUT_OF_MEMORY;
+  }
+
   /// @param failed tasks of the slot, newest first
   private static Retry of(int attempt, List<Task> failed) {
     var inARow = failed.subList(0, Math.min(attempt, failed.size()));
@@ -60,13 +67,17 @@ record Retry(List<String> failedNodes, OptionalInt turn) {
     for (var task : inARow) {
       if (task.state() == TaskState.REJECTED
           || task.status().cause().kind() == CauseKind.NO_SPACE
-          || attempt >= MANY_FAILURES) {
+          || (task.failedToStart() && !StartTimeout.hasData(task.spec()))
+          || (attempt >= MANY_FAILURES && !isOutOfMemory(task))) {
         task.nodeId().ifPresent(nodes::add);
       }
     }
     nodes.sort(Comparator.naturalOrder());
     boolean isForgotten = !nodes.isEmpty() && attempt > inARow.size();
+    var killedOn = inARow.stream().findFirst().filter(Retry::isOutOfMemory).flatMap(Task::nodeId);
     return new Retry(
-        List.copyOf(nodes), isForgotten ? OptionalInt.of(attempt) : OptionalInt.empty());
+        List.copyOf(nodes),
+        killedOn,
+        isForgotten && killedOn.isEmpty() ? OptionalInt.of(attempt) : OptionalInt.empty());
   }
 }

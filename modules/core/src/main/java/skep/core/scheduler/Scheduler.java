@@ -39,9 +39,9 @@ import skep.model.TaskSpec.ResourceLimits;
 /// - Tasks that were created for a particular node, as for a global service, are confirmed first.
 ///   [DataPlacement] then places the tasks whose data or project determines their node. All other
 ///   tasks follow.
-/// - A node must pass every [NodeFilter]. Among such nodes, the scheduler prefers the fewest recent
-///   failures, then the service's spread preferences, then the fewest tasks of the service, and
-///   then the fewest tasks in total.
+/// - A node must pass every [NodeFilter]. Among such nodes, the scheduler prefers the lowest
+///   penalty ([NodePenalties]), then the service's spread preferences, then the fewest tasks of the
+///   service, and then the smallest claimed share of the node's memory.
 /// - Tasks of one service and spec version are interchangeable, so the nodes are filtered and
 ///   ranked once for the whole group. Slots that keep failing form their own groups ([Retry]).
 /// - The scheduler never moves or stops a task that is already assigned.
@@ -189,18 +189,16 @@ public final class Scheduler implements Reconciler {
       Inputs inputs, SchedulerNodes table, List<Task> group, PlanBuilder plan) {
     var sample = group.getFirst();
     var history = inputs.state().tasksOfService(sample.serviceId()).values();
-    var recent = table.recentFaults(history, sample, inputs.now());
+    var penalties = new NodePenalties(table, history, sample, inputs.now());
     Retry.divide(group, history)
-        .forEach((retry, tasks) -> {
-          var faults = table.penalties(recent, retry.failedNodes());
-          placeInterchangeable(inputs, table, tasks, faults, retry.turn(), plan);
-        });
+        .forEach((retry, tasks) ->
+            placeInterchangeable(inputs, table, tasks, penalties.of(retry), retry.turn(), plan));
   }
 
   /// Assigns each task of `group` to the best remaining node, and writes the reason into the status
   /// of the tasks that find no node.
   ///
-  /// @param faults a penalty for each node, by node index, for recent failures or a full disk
+  /// @param faults a penalty for each node, by node index
   /// @param turn the number of the attempt if the nodes are tried in rotation; see [Retry]
   private static void placeInterchangeable(
       Inputs inputs,
@@ -240,7 +238,9 @@ public final class Scheduler implements Reconciler {
     // preferred nodes may then all be broken, so ignore the preferences and try every node in turn.
     var preferences =
         turn.isPresent() ? List.<PlacementPreference>of() : sample.spec().placement().preferences();
-    var tree = new SpreadTree(preferences, () -> new Candidates(table, filters, faults, turn));
+    long claim = table.claim(sample);
+    var tree =
+        new SpreadTree(preferences, () -> new Candidates(table, filters, faults, turn, claim));
     for (int index = 0; index < table.size(); index++) {
       tree.add(index, table.load(index));
     }
@@ -414,7 +414,7 @@ public final class Scheduler implements Reconciler {
     /// Adds a node to its branch. The service's tasks on that node count for the branch even if the
     /// node cannot take another task.
     void add(int index, NodeLoad load) {
-      serviceTasks += load.serviceTasks();
+      serviceTasks += load.stayingTasks();
       if (preferences.isEmpty()) {
         leaf.add(index);
         return;

@@ -1,26 +1,28 @@
 package skep.core.scheduler;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import skep.core.store.ClusterState;
 import skep.core.store.NodeReservations;
 import skep.model.Task;
+import skep.spec.SoftMemoryLimit;
 
 /// All nodes during one pass, in id order. Built once per pass, so that placing scans an array
 /// instead of searching maps.
 final class SchedulerNodes {
-  private static final Duration FAULTY_PERIOD = Duration.ofMinutes(5);
+  private final ClusterState state;
 
   private final NodeLoad[] loads;
   private final Map<String, Integer> indexes;
 
   SchedulerNodes(ClusterState state) {
+    this.state = state;
     loads = new NodeLoad[state.nodes().size()];
     indexes = LinkedHashMap.newLinkedHashMap(loads.length);
     state.nodes().keySet().forEach(id -> indexes.put(id, indexes.size()));
@@ -40,6 +42,26 @@ final class SchedulerNodes {
       loads[next] = new NodeLoad(node, usages[next]);
       next++;
     }
+    for (var service : state.services().values()) {
+      if (SoftMemoryLimit.of(service.labels()) > 0) {
+        state.tasksOfService(service.id()).values().stream()
+            .filter(Task::isLive)
+            .forEach(this::claimSoftLimit);
+      }
+    }
+  }
+
+  /// Corrects a stored claim, which follows from the task alone, by its service's soft limit.
+  private void claimSoftLimit(Task task) {
+    long stored = NodeReservations.claim(task.spec().memoryEstimate());
+    task.nodeId().flatMap(this::load).ifPresent(load -> load.claim(claim(task) - stored));
+  }
+
+  /// Returns the memory by which `task` counts. Compose's `mem_reservation` is the best estimate.
+  long claim(Task task) {
+    long soft =
+        state.service(task.serviceId()).map(it -> SoftMemoryLimit.of(it.labels())).orElse(0L);
+    return NodeReservations.claim(soft > 0 ? soft : task.spec().memoryEstimate());
   }
 
   /// Takes the generic resources of a task that this pass has bound to its node.
@@ -59,7 +81,11 @@ final class SchedulerNodes {
   }
 
   Optional<NodeLoad> load(String nodeId) {
-    return Optional.ofNullable(indexes.get(nodeId)).map(index -> loads[index]);
+    return index(nodeId).map(index -> loads[index]);
+  }
+
+  Optional<Integer> index(String nodeId) {
+    return Optional.ofNullable(indexes.get(nodeId));
   }
 
   /// Counts the live tasks of another service on every node.
@@ -67,51 +93,15 @@ final class SchedulerNodes {
     for (var load : loads) {
       load.resetServiceTasks();
     }
-    for (var task : tasksOfService) {
-      if (task.isLive() && task.nodeId().isPresent()) {
-        var index = indexes.get(task.nodeId().get());
-        if (index != null) {
-          loads[index].addServiceTask();
-        }
-      }
+    var newest = new TreeMap<Integer, Instant>();
+    var live = tasksOfService.stream().filter(Task::isLive).toList();
+    live.forEach(task ->
+        newest.merge(task.slot(), task.createdAt(), BinaryOperator.maxBy(Instant::compareTo)));
+    for (var task : live) {
+      boolean isLeaving = task.slot() > 0 && !task.createdAt().equals(newest.get(task.slot()));
+      task.nodeId()
+          .flatMap(this::load)
+          .ifPresent(isLeaving ? NodeLoad::addLeavingTask : NodeLoad::addServiceTask);
     }
-  }
-
-  /// By node index: 1 if at least {@link Retry#MANY_FAILURES} tasks of the same kind as `sample`,
-  /// in any slot of the service, failed there within {@link #FAULTY_PERIOD}, else 0. It is not
-  /// their number, because the node may work again: a slot tries it after one failure on each other
-  /// node.
-  int[] recentFaults(Collection<Task> tasksOfService, Task sample, Instant now) {
-    var failures = new int[loads.length];
-    for (var task : tasksOfService) {
-      if (Retry.hasFailed(task)
-          && task.nodeId().isPresent()
-          && task.specVersion().equals(sample.specVersion())
-          && Duration.between(task.status().timestamp(), now).abs().compareTo(FAULTY_PERIOD) < 0) {
-        var index = indexes.get(task.nodeId().get());
-        if (index != null) {
-          failures[index]++;
-        }
-      }
-    }
-    for (int index = 0; index < failures.length; index++) {
-      failures[index] = failures[index] < Retry.MANY_FAILURES ? 0 : 1;
-    }
-    return failures;
-  }
-
-  /// By node index, what speaks against each node: 2 for each of `faults` and `failedNodes`, and 1
-  /// for a full disk. So a nearly full node is the last resort, except for those that have just
-  /// shown that they cannot take the task.
-  int[] penalties(int[] faults, List<String> failedNodes) {
-    var sum = new int[faults.length];
-    Arrays.setAll(sum, index -> 2 * faults[index] + (loads[index].isLastResort() ? 1 : 0));
-    for (var node : failedNodes) {
-      var index = indexes.get(node);
-      if (index != null) {
-        sum[index] += 2;
-      }
-    }
-    return sum;
   }
 }

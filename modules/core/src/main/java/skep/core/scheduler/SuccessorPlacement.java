@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Handover;
 import skep.core.orchestrator.Plan;
@@ -64,7 +65,10 @@ public final class SuccessorPlacement implements Reconciler {
     }
     return ids.stream()
         .flatMap(id -> state.service(id).stream())
-        .flatMap(service -> Handover.of(state, service).stream())
+        .flatMap(service ->
+            Stream.concat(
+                Handover.of(state, service).stream(),
+                Handover.awaitingNode(state, service).stream()))
         .filter(handover -> isPending(handover.successor()))
         .toList();
   }

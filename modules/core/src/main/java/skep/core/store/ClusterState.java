@@ -19,6 +19,7 @@ import skep.model.ClusterObject.Version;
 import skep.model.Feature;
 import skep.model.Network;
 import skep.model.Node;
+import skep.model.NodeDescription;
 import skep.model.RootKey;
 import skep.model.RouteLabels;
 import skep.model.Service;
@@ -260,6 +261,21 @@ public record ClusterState(
             .filter(Node::isManagerOrToBe)
             .filter(node -> node.description().level() < feature.level())
             .toList();
+  }
+
+  /// Returns whether the slot of `task` has a newer task that is live.
+  public boolean hasSuccessor(Task task) {
+    return task.slot() > 0
+        && tasksOfService(task.serviceId()).values().stream()
+            .filter(other -> other.slot() == task.slot() && other.isLive())
+            .anyMatch(other -> other.createdAt().isAfter(task.createdAt()));
+  }
+
+  /// Returns `reported` without the fields that some manager does not know yet.
+  public NodeDescription storable(NodeDescription reported) {
+    return managersWithout(Feature.NODE_RANKING).isEmpty()
+        ? reported
+        : reported.withFreeMemoryBytes(Optional.empty());
   }
 
   /// The same objects one revision later.

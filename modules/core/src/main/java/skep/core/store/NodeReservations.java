@@ -15,6 +15,7 @@ import skep.model.Task;
 /// @param byService number of live tasks of each service
 /// @param reservedNanoCpus sum of reservations
 /// @param reservedMemoryBytes sum of reservations
+/// @param claimedMemoryBytes sum of the tasks' [#claim]s
 /// @param generic other resources, by the id of the task that has them
 /// @param hostPorts numbered host-mode ports, by the id of the task that holds them; a successor
 ///   that is being prepared has the port of the task that it replaces
@@ -24,11 +25,23 @@ public record NodeReservations(
     PSortedMap<String, Integer> byService,
     long reservedNanoCpus,
     long reservedMemoryBytes,
+    long claimedMemoryBytes,
     PSortedMap<String, List<GenericResource>> generic,
     PSortedMap<String, List<PortConfig>> hostPorts) {
 
   public static final NodeReservations NONE =
-      new NodeReservations(0, 0, TreePMap.empty(), 0, 0, TreePMap.empty(), TreePMap.empty());
+      new NodeReservations(0, 0, TreePMap.empty(), 0, 0, 0, TreePMap.empty(), TreePMap.empty());
+
+  /// The memory that is assumed for a task with neither a reservation nor a limit.
+  private static final long DEFAULT_CLAIM = 128 << 20;
+
+  /// Keeps sums of absurd limits from overflowing.
+  private static final long CLAIM_MAX = 1L << 44;
+
+  /// Returns the bytes of memory by which a task counts when nodes are ranked.
+  public static long claim(long estimate) {
+    return estimate > 0 ? Math.min(estimate, CLAIM_MAX) : DEFAULT_CLAIM;
+  }
 
   public int tasksOf(String serviceId) {
     return byService.getOrDefault(serviceId, 0);
@@ -67,6 +80,7 @@ public record NodeReservations(
             : byService.plus(task.serviceId(), ofService),
         reservedNanoCpus + sign * reserved.nanoCpus(),
         reservedMemoryBytes + sign * reserved.memoryBytes(),
+        claimedMemoryBytes + sign * claim(task.spec().memoryEstimate()),
         resources,
         ports);
   }

@@ -16,6 +16,7 @@ import skep.core.SampleRecords;
 import skep.core.deployments.DeploymentKeeper;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Handover;
+import skep.core.orchestrator.NodeFaultKeeper;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.TaskTransitions;
 import skep.core.requests.ControlHandler;
@@ -372,7 +373,11 @@ public final class World {
   public void report(String task, TaskState observed, String err) {
     var known = state.task(task).orElseThrow();
     var status = TaskStatus.of(now, observed, "").withErr(err);
-    put(known.withStatus(known.probe().map(status::withProbe).orElse(status)).withUpdatedAt(now));
+    var next = known.withStatus(known.probe().map(status::withProbe).orElse(status));
+    var draft = new Draft(state);
+    draft.put(next.withUpdatedAt(now));
+    new NodeFaultKeeper(draft, now).reported(known, next);
+    commit(draft);
   }
 
   /// Makes the agents of these nodes reject every task, as on a full disk; those of all others

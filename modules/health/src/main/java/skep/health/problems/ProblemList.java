@@ -89,6 +89,7 @@ public final class ProblemList {
     nodes.forEach(node -> CopiedHosts.problem(node, reports.data()).ifPresent(list.problems::add));
     nodes.forEach(list::resources);
     nodes.forEach(list::outdatedManager);
+    nodes.forEach(node -> FaultyNodes.problem(node, nodes, now).ifPresent(list.problems::add));
     nodes.forEach(node -> UnfinishedWork.problem(node, now).ifPresent(list.problems::add));
     list.managers();
     new IngressProblems(services, list.absent, certificates, reports, now)
