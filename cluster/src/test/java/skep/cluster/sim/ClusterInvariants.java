@@ -1,5 +1,9 @@
 package skep.cluster.sim;
 
+import skep.model.TaskCause.CauseKind;
+import skep.spec.StartTimeout;
+import skep.model.StatusTexts;
+import skep.model.NodeAbility;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +37,9 @@ final class ClusterInvariants {
         CauseChecks.checkProduced(task.status());
         before.task(task.id()).ifPresent(old -> none(TaskTransitions.violations(old, task)));
         before.task(task.id()).ifPresent(old -> noOutageFromDeploy(after, old, task));
+        before.task(task.id()).ifPresent(old -> noHealthyTaskIsGivenUp(after, old, task));
+      } else if (action instanceof StoreAction.Put(Service service)) {
+        noReleaseIsBlamedForOneNode(before, after, service);
       }
     }
     services.forEach(service -> oneWantedTaskPerSlot(after, service));
@@ -65,6 +72,56 @@ final class ClusterInvariants {
     if (!isCovered) {
       throw new AssertionError(
           "a deploy leaves %s empty%s".formatted(task.name(), ClusterRun.lines(tasks)));
+    }
+  }
+
+  /// Without a drain or an update, a running task without data is stopped only when another task
+  /// runs in its slot. A stop-first update waits at least until the successor has a node, or is about
+  /// to get the old task's node.
+  private static void noHealthyTaskIsGivenUp(ClusterState state, Task old, Task task) {
+    var service = state.service(task.serviceId()).filter(it -> !it.spec().runsToEnd());
+    var node = task.nodeId().flatMap(state::node);
+    if (service.isEmpty()
+        || !old.isLive()
+        || task.state() != TaskState.RUNNING
+        || task.desiredState() != TaskState.SHUTDOWN
+        || task.slot() == 0
+        || !task.spec().containerSpec().mounts().isEmpty()
+        || node.filter(it -> it.spec().availability() != Availability.DRAIN).isEmpty()
+        || StatusTexts.hasNodeLeft(node.get().status().message())) {
+      return;
+    }
+    boolean isUpdate = service.get().isOutdated(task, state::node) && node.get().status().state() != NodeState.DOWN;
+    var tasks = state.tasksOfService(task.serviceId()).values();
+    boolean isCovered =
+        tasks.stream()
+            .filter(other -> other.slot() == task.slot() && other.isLive())
+            .anyMatch(other ->
+                other.state() == TaskState.RUNNING
+                    || (isUpdate && (other.nodeId().isPresent() || node.get().spec().availability() == Availability.ACTIVE)));
+    if (!isCovered) {
+      throw new AssertionError("the healthy task %s is given up%s".formatted(task.id(), ClusterRun.lines(tasks)));
+    }
+  }
+
+  /// An update of a service without data does not fail because of the first task that could not
+  /// start, while another node takes tasks.
+  private static void noReleaseIsBlamedForOneNode(ClusterState before, ClusterState after, Service service) {
+    var old = before.service(service.id()).filter(it -> it.rollout().isUpdating());
+    for (var task : after.tasksOfService(service.id()).values()) {
+      boolean isBlamed =
+          old.filter(it -> it.rollout().outcomeDueTo(task.id()).isEmpty()).isPresent()
+              && service.rollout().outcomeDueTo(task.id()).isPresent()
+              && task.failedToStart()
+              && task.attempt() == 0
+              && task.slot() > 0
+              && task.spec().containerSpec().mounts().isEmpty();
+      if (isBlamed
+          && after.nodes().values().stream()
+              .filter(node -> !task.nodeId().orElseThrow().equals(node.id()))
+              .anyMatch(node -> NodeAbility.of(node).takesWork() && node.spec().availability() == Availability.ACTIVE)) {
+        throw new AssertionError("%s is blamed for its node: %s".formatted(service.name(), task));
+      }
     }
   }
 
@@ -111,7 +168,8 @@ final class ClusterInvariants {
     }
   }
 
-  /// Two tasks of a slot are never both meant to run, but for updates that are start-first.
+  /// Two tasks of a slot are never both meant to run, but for updates that are start-first, and
+  /// for a task that has outlasted the silence of its node.
   private static void oneWantedTaskPerSlot(ClusterState state, String serviceId) {
     var service = state.service(serviceId);
     if (service.filter(s -> !isOfUp(s) && s.updateRules().isStartFirst()).isPresent()) {
@@ -119,7 +177,8 @@ final class ClusterInvariants {
     }
     var live = new TreeMap<Integer, Task>();
     for (var task : state.tasksOfService(serviceId).values()) {
-      if (task.slot() > 0 && task.isLive() && task.desiredState() == TaskState.RUNNING) {
+      boolean wasSilent = task.status().cause().kind() == CauseKind.CONTACT_LOST && !StartTimeout.hasData(task.spec());
+      if (task.slot() > 0 && task.isLive() && task.desiredState() == TaskState.RUNNING && !wasSilent) {
         var other = live.put(task.slot(), task);
         if (other != null
             && service

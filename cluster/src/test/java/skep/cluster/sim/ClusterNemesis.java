@@ -1,5 +1,7 @@
 package skep.cluster.sim;
 
+import java.util.Collections;
+import java.util.ArrayList;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -12,13 +14,16 @@ final class ClusterNemesis {
   private final SimScheduler world;
   private final SimCluster cluster;
   private final Random random;
+ private final Random subtle;
   private boolean isOver;
 
   ClusterNemesis(SimScheduler world, SimCluster cluster) {
     this.world = world;
     this.cluster = cluster;
     this.random = world.random("nemesis");
-    world.schedule(Duration.ofSeconds(5), this::harm);
+    this.subtle = world.random("subtle faults");
+ world.schedule(Duration.ofSeconds(5), this::harm);
+ world.schedule(Duration.ofSeconds(20), this::harmSubtly);
   }
 
   /// What is broken stays broken, but nothing is added.
@@ -66,6 +71,29 @@ final class ClusterNemesis {
       default -> stepClock(host);
     }
     world.schedule(Duration.ofMillis(random.nextInt(30_000)), this::harm);
+  }
+
+  /// Adds the faults under which healthy containers run on: a short cut of one link or of all links
+  /// of a host, and a Ready node that fails every start.
+  private void harmSubtly() {
+    if (isOver) {
+      return;
+    }
+    var hosts = new ArrayList<>(cluster.hosts().values());
+    Collections.shuffle(hosts, subtle);
+    var host = hosts.getFirst();
+    int kind = subtle.nextInt(3);
+    if (kind == 0) {
+      host.engine.setFailsStarts(true);
+      world.schedule(Duration.ofSeconds(30 + subtle.nextInt(90)), () -> host.engine.setFailsStarts(false));
+    } else {
+      for (var other : hosts.subList(1, kind == 1 ? 2 : hosts.size())) {
+        cluster.network().cut(host.name, other.name);
+        cluster.network().cut(other.name, host.name);
+      }
+      world.schedule(Duration.ofMillis(4_000 + subtle.nextInt(11_000)), cluster.network()::healAll);
+    }
+    world.schedule(Duration.ofSeconds(20 + subtle.nextInt(60)), this::harmSubtly);
   }
 
   /// Leaders that hardly begin: passes are cut off in the middle, several believe that they lead.

@@ -66,6 +66,8 @@ final class SimEngine implements Engine {
   private boolean isUp = true;
   private boolean isDiskFull;
   private boolean isHung;
+ private boolean failsStarts;
+ private long memoryBytes = 8L << 30;
   private final List<Runnable> blocked = new ArrayList<>();
   private Consumer<String> onStop = _ -> {};
 
@@ -176,6 +178,15 @@ final class SimEngine implements Engine {
     isDiskFull = full;
   }
 
+  /// A fault that the node does not report: every new container fails to start.
+  void setFailsStarts(boolean fails) {
+    failsStarts = fails;
+  }
+
+  void setMemoryBytes(long bytes) {
+    memoryBytes = bytes;
+  }
+
   /// The daemon that watched is gone.
   void forgetWatchers() {
     watchers.clear();
@@ -206,7 +217,7 @@ final class SimEngine implements Engine {
             NodeDescriptionBuilder.builder()
                 .hostname(host)
                 .platform(new Platform("x86_64", "linux"))
-                .resources(new Resources(4_000_000_000L, 8L << 30))
+                .resources(new Resources(4_000_000_000L, memoryBytes))
                 .engine(new EngineDescription("sim", new TreeMap<>(), List.of()))
                 .build()
                 .withFullDisk(isDiskFull ? Optional.of("/var/lib/docker") : Optional.empty()));
@@ -360,6 +371,9 @@ final class SimEngine implements Engine {
         200,
         () -> {
           var container = get(containerId);
+          if (failsStarts && container.phase() == Phase.CREATED) {
+            throw new EngineException(EngineException.Kind.REFUSED, "fork: no process ids");
+          }
           if (container.phase() != Phase.RUNNING) {
             containers.put(containerId, running(container));
             programs.started(containerId);

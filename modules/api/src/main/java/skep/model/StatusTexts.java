@@ -53,9 +53,6 @@ public final class StatusTexts {
   /// The prefix of the error of a task whose container the Engine could not start.
   public static final String START_FAILED = "starting container failed: ";
 
-  /// Follows a network's name in the error of a task that waits for an address.
-  public static final String NO_FREE_ADDRESS = " has no free address in ";
-
   /// Matches the errors of a node that works, but lacks a path, device, platform, driver, network
   /// or number of CPUs that one service asks for. An image that the registry refuses or does not
   /// have belongs here too, because other nodes may have built it.

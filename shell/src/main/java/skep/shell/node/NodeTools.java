@@ -231,7 +231,8 @@ public final class NodeTools {
   /// @return the node's id
   private static String setAvailability(CommandContext context, String name, String wanted) {
     var node = NodeCommands.fetch(context, name);
-    if (!node.spec().availability().wire().equals(wanted)) {
+    // An activation also makes the leader forget the node's faults.
+    if (!node.spec().availability().wire().equals(wanted) || node.faults().isPresent()) {
       NodeCommands.update(context, name, spec -> spec.with("Availability", wanted));
     }
     return node.id();

@@ -50,7 +50,7 @@ public enum DoctorCheck {
       CheckScope.LISTED,
       ProblemKind.NODE_DOWN,
       ProblemKind.NODE_SILENT,
-      ProblemKind.ENGINE_SILENT,
+      ProblemKind.ENGINE_SILENT, ProblemKind.NODE_FAULTY,
       ProblemKind.ROLE_CHANGE_STUCK,
       ProblemKind.MANAGER_OUTDATED,
       ProblemKind.REBOOT_UNFINISHED,

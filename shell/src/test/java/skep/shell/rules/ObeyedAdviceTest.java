@@ -213,6 +213,21 @@ final class ObeyedAdviceTest {
     assertThat(shop.await(ProblemKind.SERVICE_PENDING).fix()).doesNotContain("--move-volumes");
   }
 
+  @Obeys("node-faulty")
+  @Test
+  void a_node_that_has_kept_going_down_is_activated_after_its_repair() throws IOException {
+    start(1);
+    for (int outage = 0; outage < 3; outage++) {
+      swarm.killHost(2);
+      ok("node wait node2 --for down");
+      swarm.startDaemon(2);
+      ok("node wait node2");
+    }
+
+    assertThat(ok("status --all").out()).contains("has gone down 3 times within 10 minutes");
+    shop.choose(ProblemKind.NODE_FAULTY, "doctor", "node activate node2");
+  }
+
   @Obeys("deployment-stalled")
   @Test
   void a_deployment_without_progress_is_rolled_back() throws IOException {

@@ -25,7 +25,6 @@ import skep.model.Network.NetworkMember;
 import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.Service.VirtualIp;
-import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
 import skep.model.TaskSpec;
@@ -314,7 +313,8 @@ public final class NetworkAddresses {
       var next = pool.own(given).or(pool::next);
       if (next.isEmpty()) {
         throw new NoneFree(
-            "network " + network.get().name() + StatusTexts.NO_FREE_ADDRESS + pool.subnet);
+            "network %s has no free address in %s"
+                .formatted(network.get().name(), pool.subnet.toString()));
       }
       addresses.add(next.get());
     }

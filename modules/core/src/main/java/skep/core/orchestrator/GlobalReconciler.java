@@ -56,8 +56,10 @@ public final class GlobalReconciler implements Reconciler {
       } else if (isHeld(slot)) {
         if (mayStay(service, node.get())) {
           wanted.add(slot);
-        } else if (!keeper.isPassFull() && !awaitsMatchingNode(inputs.state(), service, slot)) {
-          slot.tasks().forEach(task -> keeper.stop(task, ConstraintEnforcer.REASON));
+        } else if (!keeper.isPassFull()) {
+          slot.tasks().stream()
+              .filter(task -> !awaitsMatchingNode(inputs.state(), service, task))
+              .forEach(task -> keeper.stop(task, ConstraintEnforcer.REASON));
         }
       }
     }
@@ -79,10 +81,9 @@ public final class GlobalReconciler implements Reconciler {
     }
   }
 
-  /// Returns whether the slot's task runs on, because an update has constraints that no node meets.
-  private static boolean awaitsMatchingNode(ClusterState state, Service service, Slot slot) {
-    var task = slot.newest().orElseThrow();
-    return task.state() == TaskState.RUNNING
+  /// Returns whether `task` runs on, because an update has constraints that no node meets.
+  private static boolean awaitsMatchingNode(ClusterState state, Service service, Task task) {
+    return NodeFitness.isRunning(state, task)
         && NodeFitness.evictionReason(state, task).isEmpty()
         && state.nodes().values().stream()
             .noneMatch(node -> NodeFitness.meetsConstraints(service, node));

@@ -144,13 +144,14 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   /// another slot is about to free an address.
   private void freeAddress(SlotKeeper keeper, List<Slot> slots, Slot slot, Task waiting) {
     if (waiting.state() != TaskState.NEW
-        || !waiting.status().err().contains(StatusTexts.NO_FREE_ADDRESS)
+        || waiting.status().cause().kind() != CauseKind.ALLOCATION
         || slots.stream().anyMatch(Rollout::hasTwoAddresses)) {
       return;
     }
     slot.tasks().stream()
         .filter(old -> NodeFitness.isRunning(inputs.state(), old))
-        .filter(old -> old.spec().networkIds().containsAll(waiting.spec().networkIds()))
+        .filter(old -> old.spec().networkIds().equals(waiting.spec().networkIds()))
+.filter(old -> !old.networks().isEmpty() && old.endpoint().equals(waiting.endpoint()))
         .filter(old -> room.fitsInPlaceOf(inputs.state(), waiting, old))
         .forEach(old -> keeper.stop(old, "its replacement needs its address"));
   }

@@ -41,7 +41,7 @@ public final class TaskReaper implements Reconciler {
     boolean isNewest = true;
     boolean arePortsNeeded = !isFull;
     for (var task : slot) {
-      if (isUseless(inputs, task, isNewest)) {
+      if (isUseless(inputs, task, isNewest && !isCancelled(task, slot))) {
         remove(task, "stopped", plan);
         continue;
       }
@@ -58,6 +58,12 @@ public final class TaskReaper implements Reconciler {
       arePortsNeeded &= !hasPorts && task.state() != TaskState.RUNNING;
       isNewest = false;
     }
+  }
+
+  /// Returns whether `task` was to succeed a task of its own version, which has kept the slot.
+  private static boolean isCancelled(Task task, Collection<Task> slot) {
+    return !task.isLive()
+        && slot.stream().anyMatch(old -> old.isLive() && old.specVersion().equals(task.specVersion()));
   }
 
   /// Whether `task` contains no information for anybody and cannot be running.

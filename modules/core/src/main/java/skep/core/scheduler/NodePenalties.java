@@ -52,7 +52,8 @@ final class NodePenalties {
     }
     // The penalty does not grow with the failures, because the node may work again. A slot tries it
     // after one failure on each other node.
-    failures.forEach((id, count) -> add(shared, id, count >= Retry.MANY_FAILURES ? FAILURE : 0));
+    failures.values().removeIf(count -> count < Retry.MANY_FAILURES);
+    failures.keySet().forEach(id -> table.index(id).ifPresent(index -> shared[index] = FAILURE));
   }
 
   /// Returns how many failures `failed` counts as. A node that lacks something which another node
@@ -82,7 +83,7 @@ final class NodePenalties {
   /// Returns the penalties for the slots that have failed as `retry` says, by node index.
   int[] of(Retry retry) {
     var penalties = shared.clone();
-    retry.failedNodes().forEach(id -> add(penalties, id, FAILURE));
+    retry.failedNodes().forEach(id -> table.index(id).ifPresent(index -> penalties[index] += FAILURE));
     retry.killedOn().flatMap(table::load).ifPresent(host -> addAfterKill(penalties, host));
     return penalties;
   }
@@ -112,7 +113,5 @@ final class NodePenalties {
     }
   }
 
-  private void add(int[] penalties, String nodeId, int penalty) {
-    table.index(nodeId).ifPresent(index -> penalties[index] += penalty);
-  }
+  
 }

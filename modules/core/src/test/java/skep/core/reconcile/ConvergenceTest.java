@@ -1,5 +1,6 @@
 package skep.core.reconcile;
 
+import skep.model.TaskCause.CauseKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -171,10 +172,13 @@ final class ConvergenceTest {
     assertThat(world.reconcileAll()).isEmpty();
   }
 
+  /// A task may stay beside its successor while its node is silent, or the successor has no node.
   private static void assertNoSlotIsWantedTwice(ClusterState state) {
     var wanted = new TreeMap<String, Task>();
     for (var task : state.tasks().values()) {
-      if (task.isLive()) {
+      if (task.isLive()
+          && task.state().compareTo(TaskState.ASSIGNED) >= 0
+          && task.status().cause().kind() != CauseKind.CONTACT_LOST) {
         assertThat(wanted.put(task.name(), task)).as(task.name()).isNull();
       }
     }

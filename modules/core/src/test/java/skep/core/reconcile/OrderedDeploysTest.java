@@ -345,7 +345,10 @@ final class OrderedDeploysTest {
   private void failedUpdate() {
     firstRelease();
     up(web(2), migrate(1));
-    world.report(tasks("web").getLast().id(), TaskState.REJECTED, "no such image");
+    for (var _ : world.state().nodes().keySet()) {
+      world.report(tasks("web").getLast().id(), TaskState.REJECTED, "no such image");
+      world.settle();
+    }
     later();
   }
 

@@ -352,15 +352,15 @@ final class PassTest {
   }
 
   @Test
-  void tasks_leave_a_node_that_is_down_at_once_and_do_not_come_back() {
+  void tasks_of_a_node_that_is_down_are_replaced_at_once_and_do_not_come_back() {
     world.nodes("n1", "n2").service("web", 2).run();
     world.nodeState("n2", NodeState.DOWN);
 
     assertThat(world.settle())
         .isEqualTo(
             """
-            web.2 -> shutdown   node n2 down
             web.2 -> new task   node n2 down
+            web.2 -> kept   node n2 is down; this task stays until its successor is ready
             web.2 -> pending
             web.2 -> n1\
             """);

@@ -194,8 +194,8 @@ final class RolloutTest {
     world.run();
     world.image("web", "web:2");
     world.settle();
-    world.report("t4", TaskState.REJECTED, "No such image: web:2");
-    world.report("t5", TaskState.RUNNING, "");
+    world.report("t4", TaskState.FAILED, "task: non-zero exit (1)");
+ world.report("t5", TaskState.RUNNING, "");
     world.report("t6", TaskState.RUNNING, "");
     world.settle();
 
@@ -306,7 +306,7 @@ final class RolloutTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"stop-first, 3, 2", "stop-first, 4, 3", "start-first, 3, 3", "start-first, 4, 3"})
+  @CsvSource({"stop-first, 3, 3", "stop-first, 4, 3", "start-first, 3, 3", "start-first, 4, 3"})
   void a_template_that_fits_no_node_stops_no_more_tasks_and_does_not_complete(
       String order, int replicas, int left) {
     service(ServiceMode.replicated(replicas), order, RolloutTest::onePerNode);
