@@ -44,9 +44,9 @@ class SilentNodesTest {
         .count();
   }
 
-  private void cutOffWorkers(int count) {
+  private void cutOffWorkers() {
     var hosts = cluster.hosts().values();
-    for (var worker : hosts.stream().filter(host -> !host.isManager).limit(count).toList()) {
+    for (var worker : hosts.stream().filter(host -> !host.isManager).toList()) {
       for (var other : hosts) {
         cluster.network().cut(worker.name, other.name);
         cluster.network().cut(other.name, worker.name);
@@ -56,7 +56,7 @@ class SilentNodesTest {
 
   @Test
   void nothing_moves_if_most_nodes_return_within_a_minute() {
-    cutOffWorkers(5);
+    cutOffWorkers();
     run(40);
     assertThat(nodes(NodeState.DISCONNECTED)).isEqualTo(5);
 
@@ -68,8 +68,10 @@ class SilentNodesTest {
 
   @Test
   void most_nodes_are_down_after_a_minute() {
-    cutOffWorkers(5);
-    run(66);
+    cluster.hosts().values().stream().filter(it -> !it.isManager).forEach(it -> it.die(true));
+    run(55);
+    assertThat(nodes(NodeState.DISCONNECTED)).isEqualTo(5);
+    run(10);
     assertThat(nodes(NodeState.DOWN)).isEqualTo(5);
 
     run(40);
@@ -78,7 +80,7 @@ class SilentNodesTest {
 
   @Test
   void half_of_the_nodes_are_down_as_soon_as_one_would_be() {
-    cutOffWorkers(4);
+    cluster.hosts().values().stream().filter(it -> !it.isManager).limit(4).forEach(it -> it.die(true));
     run(6);
 
     assertThat(nodes(NodeState.DOWN)).isEqualTo(4);
