@@ -15,6 +15,7 @@ import skep.core.orchestrator.OrdersCodec;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.ServiceMode;
+import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -165,7 +166,7 @@ final class HealthyTasksTest {
   @Test
   void a_job_on_a_silent_node_does_not_run_twice() {
     var json = "{\"ReplicatedJob\":{\"TotalCompletions\":1}}";
-    start(spec(NEVER, "").withMode(skep.model.ModelJson.read(ServiceMode.class, json)));
+    start(spec(NEVER, "").withMode(ModelJson.read(ServiceMode.class, json)));
     state("n1", NodeState.DOWN);
     finish();
 

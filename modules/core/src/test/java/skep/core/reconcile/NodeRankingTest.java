@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import skep.core.volumes.VolumeReports;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -187,7 +189,7 @@ final class NodeRankingTest {
 
   private void createWithVolume(String template) {
     for (var id : world.state().nodes().keySet()) {
-      world.put(skep.core.volumes.VolumeReports.stored(world.state(), id, new java.util.TreeMap<>(), Optional.empty(), Optional.empty(), world.now()));
+      world.put(VolumeReports.stored(world.state(), id, new TreeMap<>(), Optional.empty(), Optional.empty(), world.now()));
     }
     create("db", 1, VOLUME + template);
     finish();
