@@ -1,5 +1,6 @@
 package skep.cluster.sim;
 
+import java.util.stream.Stream;
 import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
 import skep.model.StatusTexts;
@@ -42,7 +43,7 @@ final class ClusterInvariants {
         noReleaseIsBlamedForOneNode(before, after, service);
       }
     }
-    services.forEach(service -> oneWantedTaskPerSlot(after, service));
+    services.forEach(service -> oneWantedTaskPerSlot(before, after, service));
     if (batch.isAbout(Task.KIND)) {
       oneTaskPerAddress(after);
     }
@@ -170,14 +171,14 @@ final class ClusterInvariants {
 
   /// Two tasks of a slot are never both meant to run, but for updates that are start-first, and
   /// for a task that has outlasted the silence of its node.
-  private static void oneWantedTaskPerSlot(ClusterState state, String serviceId) {
+  private static void oneWantedTaskPerSlot(ClusterState before, ClusterState state, String serviceId) {
     var service = state.service(serviceId);
     if (service.filter(s -> !isOfUp(s) && s.updateRules().isStartFirst()).isPresent()) {
       return;
     }
     var live = new TreeMap<Integer, Task>();
     for (var task : state.tasksOfService(serviceId).values()) {
-      boolean wasSilent = task.status().cause().kind() == CauseKind.CONTACT_LOST && !StartTimeout.hasData(task.spec());
+      boolean wasSilent = Stream.concat(before.task(task.id()).stream(), Stream.of(task)).anyMatch(it -> it.status().cause().kind() == CauseKind.CONTACT_LOST) && !StartTimeout.hasData(task.spec());
       if (task.slot() > 0 && task.isLive() && task.desiredState() == TaskState.RUNNING && !wasSilent) {
         var other = live.put(task.slot(), task);
         if (other != null
@@ -185,7 +186,7 @@ final class ClusterInvariants {
                 .filter(s -> isOfUp(s) && UpdateOrder.planned(state, s, other).isStartFirst())
                 .isEmpty()) {
           throw new AssertionError(
-              "slot " + task.name() + " has two live tasks: " + other.id() + " and " + task.id());
+              "slot " + task.name() + " has two live tasks" + ClusterRun.lines(List.of(other, task)) );
         }
       }
     }

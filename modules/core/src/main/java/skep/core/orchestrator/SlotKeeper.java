@@ -227,6 +227,17 @@ final class SlotKeeper {
             .anyMatch(other -> !other.id().equals(task.id()) && Member.runs(plan.latest(other)));
   }
 
+  /// Returns whether `task` has no node yet, and follows a silent task that has to stop first. That
+  /// task's node may be back by the time that `task` can start.
+  private boolean mayMeetOldVersion(Slot slot, Task task) {
+    var state = inputs.state();
+    return task.nodeId().isEmpty()
+        && slot.tasks().stream()
+            .filter(old -> LostContact.outlastsSilence(state, service, old))
+            .filter(old -> !Handover.isSameVersion(state, service, old, task))
+            .anyMatch(old -> !UpdateOrder.startsFirst(state, service, old));
+  }
+
   /// Shuts down the slot's tasks other than `newest`, except those that must serve until their
   /// successor is ready.
   void stopOlder(Slot slot, Task newest) {
@@ -470,7 +481,7 @@ final class SlotKeeper {
       }
       return task;
     }
-    if (followsRunningMember(slot, task)) {
+    if (followsRunningMember(slot, task) || mayMeetOldVersion(slot, task)) {
       return task;
     }
     var started = task.withDesiredState(TaskState.RUNNING);
@@ -527,6 +538,7 @@ final class SlotKeeper {
       plan.wakeAt(service.id(), startAt);
     } else if (tasksHandingOver(slot).findAny().isEmpty()
         && !followsRunningMember(slot, task)
+        && !mayMeetOldVersion(slot, task)
         && !CreatedServices.holds(service, task)) {
       task = task.withDesiredState(TaskState.RUNNING);
     }
