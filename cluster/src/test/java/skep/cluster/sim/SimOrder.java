@@ -90,7 +90,8 @@ final class SimOrder {
       if (isNew) {
         newest.put(run, task.id());
       }
-      boolean hasEnded = task.state() == TaskState.COMPLETE || task.state() == TaskState.FAILED;
+      // A container that could not be started has not run.
+ boolean hasEnded = task.state() == TaskState.COMPLETE || (task.state() == TaskState.FAILED && !task.failedToStart());
       if (hasEnded && task.id().equals(newest.get(run))) {
         ended.add(run);
       }
