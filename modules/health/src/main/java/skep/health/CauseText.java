@@ -29,6 +29,10 @@ public final class CauseText {
   /// Cause of what became of one task.
   public static String of(ServiceHealth row, TaskHealth task) {
     var error = task.error();
+    if (task.isAbandoned()) {
+      var place = task.node().isEmpty() ? "" : " on " + task.node();
+      return "%s was stopped%s, and has no successor".formatted(task.name(), place);
+    }
     if (task.isWaiting() || task.isHeld()) {
       return waiting(row, task);
     }

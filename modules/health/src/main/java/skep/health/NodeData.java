@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import skep.model.Service;
 import skep.model.Task;
 import skep.protocol.model.VolumeInfo;
 import skep.protocol.model.VolumeInfo.CopyInfo;
@@ -31,6 +32,26 @@ public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, Lis
     return volumes.stream()
         .filter(volume -> home(volume).filter(home -> !home.tasks().isEmpty()).isPresent())
         .map(VolumeInfo::name)
+        .toList();
+  }
+
+  /// Names of the node's unfinished tasks of jobs and one-shots.
+  public List<String> jobTasks(List<Service> services) {
+    var jobs = services.stream().filter(it -> it.spec().runsToEnd()).map(Service::id).toList();
+    return tasks.stream()
+        .map(Task::asEnded)
+        .filter(task -> task.isLive() && !task.state().isTerminal() && !task.staysStopped())
+        .filter(
+            task -> jobs.contains(task.serviceId()) && task.nodeId().equals(Optional.of(nodeId)))
+        .map(task -> task.number() > 0 ? task.name() : task.serviceName() + "." + node)
+        .sorted(NaturalOrder.ORDER)
+        .toList();
+  }
+
+  /// One line for each of the [#jobTasks], which a drain interrupts.
+  public List<String> jobEffects(List<Service> services) {
+    return jobTasks(services).stream()
+        .map(name -> "the drain of %s interrupts the job %s".formatted(node, name))
         .toList();
   }
 

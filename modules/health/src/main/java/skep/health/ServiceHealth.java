@@ -77,7 +77,7 @@ public record ServiceHealth(
     UPDATING("UPDATING", Tone.WARNING),
     /// An update is paused until the user updates the service again.
     PAUSED("PAUSED", Tone.WARNING),
-    /// Tasks that should run have failed, or fail again soon after each start.
+    /// Tasks that should run have failed, have no successor, or fail again soon after each start.
     FAILING("FAILING", Tone.BAD);
 
     private final String word;
@@ -198,7 +198,8 @@ public record ServiceHealth(
     var failed =
         overdue(service, idle)
             .or(() -> unhealthy(idle))
-            .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst());
+            .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst())
+            .or(() -> abandoned(service, idle));
     var waiting =
         idle.stream()
             .map(List::getFirst)
@@ -234,6 +235,18 @@ public record ServiceHealth(
         .findFirst();
   }
 
+  /// A replica that nothing is going to start again. An update or the next scheduled run still
+  /// fills empty slots, and a global service wants no task on a node that it was taken from.
+  private static Optional<TaskHealth> abandoned(Service service, List<List<TaskHealth>> idle) {
+    if (!service.spec().mode().isReplicated()
+        || service.schedule().isPresent()
+        || service.rollout().isHeld()
+        || updating(service).isPresent()) {
+      return Optional.empty();
+    }
+    return idle.stream().map(List::getFirst).filter(TaskHealth::isAbandoned).findFirst();
+  }
+
   private static Optional<TaskHealth> unhealthy(List<List<TaskHealth>> idle) {
     return idle.stream().map(List::getFirst).filter(TaskHealth::isUnhealthy).findFirst();
   }
@@ -264,7 +277,8 @@ public record ServiceHealth(
     var failed =
         overdue(service, idle)
             .or(() -> unhealthy(idle))
-            .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst());
+            .or(() -> idle.stream().flatMap(slot -> failure(slot).stream()).findFirst())
+            .or(() -> abandoned(service, idle));
     var waiting =
         idle.stream()
             .map(List::getFirst)
@@ -534,7 +548,9 @@ public record ServiceHealth(
   public String reason() {
     return isUpdateStopped()
         ? updateMessage()
-        : trouble.map(TaskHealth::errorWithNode).orElseGet(this::lostRun);
+        : trouble
+            .map(row -> row.isAbandoned() ? CauseText.of(this, row) : row.errorWithNode())
+            .orElseGet(this::lostRun);
   }
 
   /// Whether the state is that of an update that is paused, or waits for a dependency.

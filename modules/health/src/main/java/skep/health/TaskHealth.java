@@ -102,6 +102,13 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
     return task.staysStopped() && task.isLive() && !isLost;
   }
 
+  /// Whether skep has stopped the task, and no other task has taken its slot.
+  public boolean isAbandoned() {
+    return isCurrent
+        && task.desiredState() == TaskState.SHUTDOWN
+        && (isLost || task.state() == TaskState.SHUTDOWN);
+  }
+
   public boolean isFailed() {
     return tone() == Tone.BAD && task.state().isTerminal();
   }

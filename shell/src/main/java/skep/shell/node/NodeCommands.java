@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.common.Exit;
 import skep.common.NodesApi;
+import skep.common.ServicesApi;
 import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
@@ -29,6 +30,7 @@ import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.TlsInfo;
+import skep.model.Service;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -173,6 +175,7 @@ public final class NodeCommands {
     boolean isNewRole = !role.equals(before);
     var effect = isNewRole ? change.effect(node, role) : "";
     if (arguments.text("--availability").equalsIgnoreCase("drain")) {
+      warnOfJobs(context, node);
       new VolumeClient(context).warn(dataOn(context, node).drainEffects());
     }
     update(context, name, spec -> edited(spec, arguments));
@@ -252,6 +255,14 @@ public final class NodeCommands {
     volumes
         .nodeToRemove(name)
         .ifPresent(node -> volumes.warn(volumes.onNode(node.id(), node.name()).removalEffects()));
+  }
+
+  /// Warns of the jobs that a drain of the node interrupts, and returns the names of their tasks.
+  static List<String> warnOfJobs(CommandContext context, Node node) {
+    var data = dataOn(context, node);
+    var services = data.tasks().isEmpty() ? List.<Service>of() : context.get(ServicesApi.list());
+    new VolumeClient(context).warn(data.jobEffects(services));
+    return data.jobTasks(services);
   }
 
   static NodeData dataOn(CommandContext context, Node node) {

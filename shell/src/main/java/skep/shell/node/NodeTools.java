@@ -15,10 +15,12 @@ import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.health.NodeData;
 import skep.health.VolumeText;
+import skep.model.Node.Availability;
 import skep.model.VolumeMove;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
@@ -101,11 +103,15 @@ public final class NodeTools {
     }
     var drained = new LinkedHashMap<String, String>();
     var held = new ArrayList<String>();
+    var interrupted = new ArrayList<String>();
+    var progress = new DrainProgress(context);
     var exit =
         ForEachName.run(
             context.console(),
             arguments.positionals(),
             name -> {
+              var node = NodeCommands.fetch(context, name);
+              var jobs = NodeCommands.warnOfJobs(context, node);
               if (arguments.isOn("--move-volumes") && !moveVolumes(context, arguments, name)) {
                 return;
               }
@@ -121,13 +127,16 @@ public final class NodeTools {
                         .formatted(name, String.join(", ", data.heldTasks())),
                     "`%s` keeps them running".formatted(VolumeText.moveCommand(name)));
               }
-              held.addAll(data.heldTasks());
               drained.put(name, setAvailability(context, name, "drain"));
+              held.addAll(data.heldTasks());
+              interrupted.addAll(jobs);
+              progress.follow(data.tasks(), node.spec().availability() == Availability.DRAIN);
               context.line(name);
             });
     if (drained.isEmpty()) {
       return exit;
     }
+    var ofJobs = interrupted.isEmpty() ? "" : "; interrupted: " + String.join(", ", interrupted);
     var members = ClusterWaits.ofNodes(context.api(), drained.values());
     members.ignoreIfAsked(arguments);
     if (!arguments.isOn("--wait")) {
@@ -135,15 +144,16 @@ public final class NodeTools {
           .held()
           .ifPresent(
               it -> context.warn("warning: %s; %s".formatted(it.text(), it.hint(arguments))));
+      var verb = held.isEmpty() ? "move" : "stop or move";
       context.warn(
-          "The tasks %s in the background; `skep node wait %s --for empty` waits for them."
-              .formatted(
-                  held.isEmpty() ? "move" : "stop or move", String.join(" ", drained.keySet())));
+          "The tasks %s in the background; `skep node wait %s --for empty` waits for them%s."
+              .formatted(verb, String.join(" ", drained.keySet()), ofJobs));
       return exit;
     }
     var deadline = arguments.duration("--deadline").orElse(DEADLINE);
     var waited =
-        new DrainWait(context, drained, deadline).run(late -> members.explained(late, arguments));
+        new DrainWait(context, drained, progress)
+            .run(deadline, ofJobs, late -> members.explained(late, arguments));
     return waited == Exit.OK ? exit : waited;
   }
 
@@ -317,11 +327,13 @@ public final class NodeTools {
     if (!what.equals("empty")) {
       return node.status().state().wire().equals(what);
     }
-    var drain = drains.computeIfAbsent(name, _ -> new DrainProgress(context.api()));
+    var drain = drains.computeIfAbsent(name, _ -> new DrainProgress(context));
+    drain.follow(context.get(TasksApi.ofNode(node.id())), true);
     if (!drain.remaining(Map.of(name, node.id())).isEmpty()) {
       return false;
     }
-    drain.warnings().forEach(context::warn);
+    new VolumeClient(context).warn(drain.warnings());
+    new VolumeClient(context).warn(drain.failures());
     return true;
   }
 
@@ -332,49 +344,57 @@ public final class NodeTools {
 
     private final CommandContext context;
     private final Map<String, String> nodes;
-    private final Duration deadline;
     private final DrainProgress progress;
     private String lastShown = "";
 
     /// @param nodes ids by the names the user gave
-    DrainWait(CommandContext context, Map<String, String> nodes, Duration deadline) {
+    DrainWait(CommandContext context, Map<String, String> nodes, DrainProgress progress) {
       this.context = context;
       this.nodes = nodes;
-      this.deadline = deadline;
-      this.progress = new DrainProgress(context.api());
+      this.progress = progress;
     }
 
     /// @param explained completes the error at the deadline
-    Exit run(UnaryOperator<UserError> explained) {
+    /// @param ofJobs the end of the result's line, which names the interrupted jobs
+    Exit run(Duration deadline, String ofJobs, UnaryOperator<UserError> explained) {
       var start = context.pacer().now();
       return new Wait(context.pacer(), deadline, POLL)
           .until(
               context,
               "The nodes go on draining in the background; see `skep node ps`.",
-              () -> isDone(start),
+              () -> isDone(start, ofJobs),
               () -> {
                 throw explained.apply(
                     new UserError(
                         Exit.TIMED_OUT,
-                        "not drained within %s: %s"
-                            .formatted(GoDuration.format(deadline), lastShown),
+                        "not drained within %s: %s%s"
+                            .formatted(GoDuration.format(deadline), lastShown, ofJobs),
                         "it goes on in the background; `skep node activate` reverts it"));
               });
     }
 
-    private boolean isDone(Instant start) {
+    private boolean isDone(Instant start, String ofJobs) {
       var open = String.join("; ", remaining());
       if (open.isEmpty()) {
-        progress.warnings().forEach(context::warn);
-        long seconds = Duration.between(start, context.pacer().now()).toSeconds();
-        context.warn(
-            "drained: %d tasks moved in %s"
-                .formatted(progress.moved(), GoDuration.format(Duration.ofSeconds(seconds))));
+        report(start, ofJobs);
       } else if (!open.equals(lastShown)) {
         lastShown = open;
         context.warn(open);
       }
       return open.isEmpty();
+    }
+
+    /// Prints the result, or fails with the replicas that do not run elsewhere.
+    private void report(Instant start, String ofJobs) {
+      new VolumeClient(context).warn(progress.warnings());
+      var took = Duration.ofSeconds(Duration.between(start, context.pacer().now()).toSeconds());
+      var result = "%d tasks moved in %s".formatted(progress.moved(), GoDuration.format(took));
+      if (!progress.failures().isEmpty()) {
+        var lines = "\n  " + String.join("\n  ", progress.failures());
+        var hint = "see `skep service why SERVICE`; `skep node activate` reverts the drain";
+        throw new UserError(Exit.FAILED, "drain incomplete: " + result + ofJobs + lines, hint);
+      }
+      context.warn("drained: " + result + ofJobs);
     }
 
     /// What is left to wait for.

@@ -20,6 +20,9 @@ class NodeToolsTest {
       "Spec":{"ContainerSpec":{"Image":"web"}},"Status":{"State":"running"}}]\
       """;
 
+  private static final String STOPPED =
+      TASK.replace("\"running\"}", "\"shutdown\"},\"DesiredState\":\"shutdown\"");
+
   private static FakeApi node() {
     return new FakeApi()
         .on("GET /nodes/node3", NODE)
@@ -39,49 +42,63 @@ class NodeToolsTest {
 
   @Test
   void draining_is_waited_for_until_the_tasks_run_elsewhere() {
-    var api =
-        node()
-            .on("GET /tasks", TASK)
-            .on("GET /tasks", TASK)
-            .on("GET /tasks", "[]")
-            .on("GET /tasks", successor("starting", ""))
-            .on("GET /tasks", "[]")
-            .on("GET /services", services(2))
-            .on("GET /services", services(3));
+    var api = leaving(TASK, successor("starting", ""));
+    api.on("GET /services", services(2)).on("GET /services", services(3));
 
     Run.of(api, "node drain node3 --wait")
         .exits(0)
         .prints("node3\n")
-        .complains(
-            """
-            node3 still has 1 tasks
-            web runs 2 of 3 tasks
-            drained: 1 tasks moved in 0s
-            """);
+        .complains("web.1 does not run yet\ndrained: 1 tasks moved in 0s\n");
+  }
+
+  @Test
+  void a_replica_that_gets_no_successor_fails_the_drain() {
+    assertThat(Run.of(leaving(TASK, STOPPED), "node drain node3 --wait").exits(1).err())
+        .contains("0 tasks moved", "web.1 was stopped on node3, and has no successor");
+  }
+
+  @Test
+  void a_successor_that_keeps_failing_fails_the_drain() {
+    var failed = successor("failed", "task: non-zero exit (3)").replace("running", "shutdown");
+    var next = successor("ready", "").replace("\"t2\"", "\"t3\",\"Attempt\":3");
+    var api = leaving(TASK, joined(failed, next));
+
+    assertThat(Run.of(api, "node drain node3 --wait").exits(1).err())
+        .contains("web.1 does not run elsewhere: exits with 3");
   }
 
   @Test
   void an_empty_node_is_waited_for_until_the_successors_of_its_tasks_run() {
-    var api = node().on("GET /services", services(2));
-    for (int i = 0; i < 20; i++) {
-      api.on("GET /tasks", TASK.replace("running", "shutdown"));
-      api.on("GET /tasks", successor("starting", ""));
-    }
+    var api = leaving(STOPPED, joined(STOPPED, successor("starting", "")));
 
     Run.of(api, "node wait node3 --for empty --timeout 2s").exits(5);
   }
 
   @Test
   void a_successor_without_a_node_is_named_and_not_waited_for() {
-    var api =
-        node()
-            .on("GET /services", services(2))
-            .on("GET /tasks", TASK.replace("running", "shutdown"))
-            .on("GET /tasks", successor("pending", "no suitable node"));
+    var api = leaving(STOPPED, joined(STOPPED, successor("pending", "no suitable node")));
 
     Run.of(api, "node wait node3 --for empty")
         .exits(0)
-        .complains("warning: web.1 cannot run: no suitable node\n");
+        .complains("warning: web.1 does not run elsewhere: no suitable node\n");
+  }
+
+  /// A swarm whose node has the tasks `before` until it is drained, and whose service has the tasks
+  /// `after`.
+  private static FakeApi leaving(String before, String after) {
+    var api = node().on("GET /nodes", "[" + NODE + "]").on("GET /services", services(2));
+    return api.on(
+        "GET /tasks",
+        () -> {
+          if (api.calls.getLast().contains("service")) {
+            return after;
+          }
+          return api.calls.stream().anyMatch(call -> call.startsWith("POST")) ? STOPPED : before;
+        });
+  }
+
+  private static String joined(String tasks, String more) {
+    return (tasks + more).replace("][", ",");
   }
 
   private static String successor(String state, String err) {
@@ -104,7 +121,9 @@ class NodeToolsTest {
 
   @Test
   void draining_that_takes_too_long_goes_on_in_the_background() {
-    Run.of(node().on("GET /tasks", TASK), "node drain node3 --wait --deadline 2s")
+    Run.of(
+            node().on("GET /tasks", TASK).on("GET /services", services(3)),
+            "node drain node3 --wait --deadline 2s")
         .exits(5)
         .prints("node3\n")
         .complains(

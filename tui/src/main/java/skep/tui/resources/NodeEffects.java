@@ -7,6 +7,7 @@ import skep.health.ManagerAdvice;
 import skep.health.ManagerChange;
 import skep.health.NodeHealth;
 import skep.health.Quorum;
+import skep.health.ServiceHealth;
 import skep.health.TaskHealth;
 import skep.model.Node.NodeState;
 import skep.tui.lists.Ref;
@@ -18,17 +19,21 @@ final class NodeEffects {
   static List<String> drain(Selection chosen) {
     var effects = new ArrayList<String>();
     var data = chosen.nodes().stream().map(chosen.dashRows()::dataOn).toList();
+    var services = chosen.dashRows().services().stream().map(ServiceHealth::service).toList();
+    data.forEach(each -> effects.addAll(each.jobEffects(services)));
     data.forEach(each -> effects.addAll(each.drainEffects()));
-    var held = data.stream().flatMap(each -> each.heldTasks().stream()).toList();
+    var staying = new ArrayList<String>();
+    data.forEach(each -> staying.addAll(each.heldTasks()));
+    data.forEach(each -> staying.addAll(each.jobTasks(services)));
     long moving =
         chosen.targets().stream()
             .flatMap(node -> chosen.dashRows().health().tasksOnNode(node.id()).stream())
             .filter(row -> row.isCurrent() && !row.task().state().isTerminal())
-            .filter(row -> !held.contains(row.name()))
+            .filter(row -> row.task().number() > 0 && !staying.contains(row.name()))
             .count();
     effects.add(ServiceEffects.tasks(moving) + (moving == 1 ? " moves" : " move"));
     var affected =
-        shortServices(chosen, held).stream()
+        shortServices(chosen, staying).stream()
             .collect(Collectors.partitioningBy(name -> runsOnlyOn(chosen, name)));
     for (boolean isDown : List.of(true, false)) {
       var names = String.join(", ", affected.getOrDefault(isDown, List.of()));
@@ -55,10 +60,10 @@ final class NodeEffects {
   }
 
   /// Services with tasks on these nodes.
-  private static List<String> shortServices(Selection chosen, List<String> heldTasks) {
+  private static List<String> shortServices(Selection chosen, List<String> staying) {
     return chosen.dashRows().health().currentTasks().stream()
         .filter(row -> row.task().isLive() && row.task().number() > 0)
-        .filter(row -> !heldTasks.contains(row.name()) && isOn(chosen, row))
+        .filter(row -> !staying.contains(row.name()) && isOn(chosen, row))
         .map(row -> row.task().serviceName())
         .distinct()
         .toList();

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import skep.base.text.ShellWords;
 import skep.health.NodeHealth;
 import skep.health.Problem;
+import skep.health.ServiceHealth;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
@@ -259,7 +260,9 @@ public final class NodeResource implements Resource {
 
   private static ProposedAction moveAndDrain(Selection chosen) {
     var effects = new ArrayList<String>();
+    var services = chosen.dashRows().services().stream().map(ServiceHealth::service).toList();
     for (var data : chosen.nodes().stream().map(chosen.dashRows()::dataOn).toList()) {
+      effects.addAll(data.jobEffects(services));
       if (!data.heldTasks().isEmpty()) {
         effects.add(
             "volume %s moves to another node, and %s stops until its last changes are copied"

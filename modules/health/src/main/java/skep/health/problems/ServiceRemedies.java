@@ -87,9 +87,11 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
   }
 
   /// Returns the remedy that finds the cause: the log of a failing service, or else `service why`.
-  /// A container that could not bind its port has not started, and so has no log.
+  /// The log says nothing of a port that could not be bound, or of a task that skep has stopped.
   private Remedy search() {
-    if (health.state() != ServiceState.FAILING || lacksPort(health)) {
+    if (health.state() != ServiceState.FAILING
+        || lacksPort(health)
+        || health.trouble().filter(TaskHealth::isAbandoned).isPresent()) {
       return explanation("");
     }
     return Remedy.byHand(
