@@ -510,7 +510,7 @@ _skep() {
     flags='--dry-run --help'
     ;;
   'node demote')
-    flags='--dry-run --help'
+    flags='--dry-run --yes -y --help'
     ;;
   'node df')
     flags='--format --help'
@@ -528,7 +528,7 @@ _skep() {
     takes=' --format -f '
     ;;
   'node label')
-    flags='--dry-run --help'
+    flags='--dry-run --yes -y --help'
     ;;
   'node ls')
     flags='--filter -f --format --quiet -q --help'
@@ -538,7 +538,7 @@ _skep() {
     flags='--dry-run --help'
     ;;
   'node promote')
-    flags='--dry-run --help'
+    flags='--dry-run --yes -y --help'
     ;;
   'node ps')
     flags='--filter -f --format --no-resolve --no-trunc --quiet -q --time --help'
@@ -548,7 +548,7 @@ _skep() {
     flags='--dry-run --force -f --help'
     ;;
   'node update')
-    flags='--availability --dry-run --label-add --label-rm --role --help'
+    flags='--availability --dry-run --label-add --label-rm --role --yes -y --help'
     takes=' --availability --label-add --label-rm --role '
     ;;
   'node wait')

@@ -83,7 +83,7 @@ public record ApiResponse(int status, SortedMap<String, String> headers, Body bo
   /// version, without a leader, and for an unknown outcome.
   private static int statusOf(ControlException.Kind kind) {
     return switch (kind) {
-      case INVALID, PRECONDITION -> 400;
+      case INVALID, PRECONDITION, NEEDS_CONSENT -> 400;
       case UNAUTHENTICATED -> 401;
       case FORBIDDEN -> 403;
       case NOT_FOUND -> 404;

@@ -207,7 +207,7 @@ class ChangeHistoryTest {
     var node = state.node("w1").orElseThrow();
     ask(
         new ControlRequest.UpdateNode(
-            "w1", node.version().index(), node.spec().withAvailability(Availability.DRAIN)));
+            "w1", node.version().index(), node.spec().withAvailability(Availability.DRAIN), false));
     ask(new ControlRequest.AwaitNode("w1", Duration.ofSeconds(5)));
     ask(new ControlRequest.Remove(Service.KIND, "web"));
 

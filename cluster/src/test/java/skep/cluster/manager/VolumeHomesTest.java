@@ -350,7 +350,7 @@ class VolumeHomesTest {
     assertThatThrownBy(() ->
             swarm.ask(
                 new ControlRequest.UpdateNode(
-                    "n2", node.version().index(), node.spec().withLabels(new TreeMap<>()))))
+                    "n2", node.version().index(), node.spec().withLabels(new TreeMap<>()), false)))
         .hasMessageStartingWith("db.1 would stop");
     assertThatThrownBy(() -> swarm.home("data", "n1", true))
         .hasMessageStartingWith("db.1 would stop");

@@ -383,7 +383,7 @@ final class ClusterRun {
     ask(
         "availability " + ++requests,
         new ControlRequest.UpdateNode(
-            node.id(), node.version().index(), node.spec().withAvailability(next)),
+            node.id(), node.version().index(), node.spec().withAvailability(next), false),
         () -> {},
         0);
   }
@@ -445,7 +445,10 @@ final class ClusterRun {
       ask(
           "activate " + ++requests,
           new ControlRequest.UpdateNode(
-              node.id(), node.version().index(), node.spec().withAvailability(Availability.ACTIVE)),
+              node.id(),
+              node.version().index(),
+              node.spec().withAvailability(Availability.ACTIVE),
+              false),
           () -> {},
           0);
     }

@@ -93,7 +93,7 @@ class RehearsalAgreementTest {
         var labels = new TreeMap<>(Map.of("zone", "z" + random.nextInt(3)));
         ask(
             new ControlRequest.UpdateNode(
-                node.id(), node.version().index(), node.spec().withLabels(labels)));
+                node.id(), node.version().index(), node.spec().withLabels(labels), false));
       }
       for (int i = 3 + random.nextInt(8); i > 0; i--) {
         ask(new ControlRequest.CreateService(service("s" + i)));
@@ -195,7 +195,7 @@ class RehearsalAgreementTest {
       for (var node : outage.nodes()) {
         if (outage.isDrain()) {
           var drained = node.spec().withAvailability(Availability.DRAIN);
-          ask(new ControlRequest.UpdateNode(node.id(), node.version().index(), drained));
+          ask(new ControlRequest.UpdateNode(node.id(), node.version().index(), drained, false));
         } else {
           cluster.hosts().values().stream()
               .filter(host -> host.name.equals(node.name()))

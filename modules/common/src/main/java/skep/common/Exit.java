@@ -61,6 +61,7 @@ public enum Exit {
     return switch (error.kind().orElse("").toUpperCase(Locale.ROOT)) {
       case "NOT_FOUND" -> Exit.NOT_FOUND;
       case "EXISTS", "PRECONDITION", "OUT_OF_SEQUENCE" -> Exit.CONFLICT;
+      case "NEEDS_CONSENT" -> Exit.NEEDS_CONFIRMATION;
       case "NO_LEADER", "NO_QUORUM" -> Exit.NO_LEADER;
       case "NO_MANAGER" -> Exit.UNREACHABLE;
       case "OUTCOME_UNKNOWN" -> Exit.TIMED_OUT;

@@ -20,8 +20,12 @@ public final class NodesApi {
     return CallPath.of("nodes", name).one(Node.class);
   }
 
-  public static ApiWrite<String> update(String name, long version, Value spec) {
-    return CallPath.of("nodes", name, "update").with("version", version).post(spec);
+  /// @param force whether the change may take the last node from a running service
+  public static ApiWrite<String> update(String name, long version, Value spec, boolean force) {
+    return CallPath.of("nodes", name, "update")
+        .with("version", version)
+        .flag("force", force)
+        .post(spec);
   }
 
   public static ApiWrite<String> remove(String name, boolean force) {

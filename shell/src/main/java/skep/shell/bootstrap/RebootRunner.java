@@ -433,7 +433,7 @@ final class RebootRunner {
       var spec = change.apply(new RebootTurn(node));
       if (!spec.equals(node.spec())) {
         var document = JsonText.read(ModelJson.write(spec));
-        api.send(NodesApi.update(node.id(), node.version().index(), document));
+        api.send(NodesApi.update(node.id(), node.version().index(), document, false));
       }
       return new RebootTurn(node.withSpec(spec));
     });

@@ -222,7 +222,7 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public void promote(RemoteHost manager, String node) throws HostException {
-    update(manager, node, spec -> spec.with("Role", "manager"));
+    update(manager, node, false, spec -> spec.with("Role", "manager"));
   }
 
   @Override
@@ -230,6 +230,7 @@ final class SwarmOverSsh implements SwarmAdmin {
     update(
         manager,
         node,
+        false,
         spec -> {
           var labels = new TreeMap<>(spec.get("Labels").fields());
           work.labels().forEach((name, text) -> labels.put(name, Value.of(text)));
@@ -261,13 +262,16 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   /// A node changes by itself, most of all just after it has joined: then the edit is made again.
-  private static void update(RemoteHost manager, String node, UnaryOperator<Value> edit)
+  ///
+  /// @param force see [NodesApi#update]; the consent to a node's removal includes this one
+  private static void update(
+      RemoteHost manager, String node, boolean force, UnaryOperator<Value> edit)
       throws HostException {
     answer(() ->
         VersionConflicts.retried(() -> {
           var now = read(manager, NodesApi.get(node).json());
           long version = now.at("Version.Index").number();
-          return write(manager, NodesApi.update(node, version, edit.apply(now.get("Spec"))));
+          return write(manager, NodesApi.update(node, version, edit.apply(now.get("Spec")), force));
         }));
   }
 
@@ -340,7 +344,7 @@ final class SwarmOverSsh implements SwarmAdmin {
     }
     // a manager gives up its part before it leaves, so that the others do not miss it
     if (membership.isManager() && !others.isEmpty()) {
-      update(others.getFirst(), membership.node(), spec -> spec.with("Role", "worker"));
+      update(others.getFirst(), membership.node(), true, spec -> spec.with("Role", "worker"));
       WaitLimits.USUAL.await(
           "it is a worker", () -> pending(membership(host).isManager(), "it is still a manager"));
     }
@@ -399,7 +403,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// the others could not continue.
   void remove(RemoteHost manager, NodeRow node) throws HostException {
     if (node.isManager()) {
-      update(manager, node.id(), spec -> spec.with("Role", "worker"));
+      update(manager, node.id(), true, spec -> spec.with("Role", "worker"));
       WaitLimits.USUAL.await(
           node.hostname() + " is a worker",
           () ->
@@ -413,7 +417,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// Moves the tasks of a node to others; returns when none runs there, or when the node is down
   /// and so cannot report that.
   void drain(RemoteHost manager, String node) throws HostException {
-    update(manager, node, SwarmOverSsh::drained);
+    update(manager, node, false, SwarmOverSsh::drained);
     WaitLimits.USUAL.await("its tasks have moved", () -> runningTasks(manager, node));
   }
 

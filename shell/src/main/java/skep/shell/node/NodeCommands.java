@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import skep.client.ApiException;
 import skep.client.DaemonInfo.SwarmInfo;
+import skep.common.Danger;
 import skep.common.Exit;
 import skep.common.NodesApi;
 import skep.common.ServicesApi;
@@ -36,6 +38,7 @@ import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
@@ -60,6 +63,7 @@ public final class NodeCommands {
                 "node demote",
                 "Demote managers; their hosts can control the swarm until removal and a new CA")
             .takes(Positionals.some("NODE [NODE...]"))
+            .flags(Confirmation.YES)
             .examples("skep node demote n2", "skep node rm --force n2", "skep swarm ca --rotate")
             .dryRunEach()
             .runs((context, arguments) -> changeRole(context, arguments, "worker")),
@@ -85,6 +89,7 @@ public final class NodeCommands {
             .runs(NodeCommands::runLs),
         Command.of("node promote", "Promote one or more nodes to manager in the swarm")
             .takes(Positionals.some("NODE [NODE...]"))
+            .flags(Confirmation.YES)
             .examples("skep node promote n2")
             .dryRunEach()
             .runs((context, arguments) -> changeRole(context, arguments, "manager")),
@@ -107,7 +112,8 @@ public final class NodeCommands {
                     "--availability", "string", "Availability of the node (active, pause, drain)"),
                 many("--label-add", "Add or update a node label (key=value)"),
                 many("--label-rm", "Remove a node label if exists"),
-                value("--role", "string", "Role of the node (worker, manager)"))
+                value("--role", "string", "Role of the node (worker, manager)"),
+                Confirmation.YES)
             .examples(
                 "skep node update n1 --availability drain",
                 "skep node update n1 --label-add disk=ssd")
@@ -178,7 +184,7 @@ public final class NodeCommands {
       warnOfJobs(context, node);
       new VolumeClient(context).warn(dataOn(context, node).drainEffects());
     }
-    update(context, name, spec -> edited(spec, arguments));
+    change(context, arguments, name, spec -> edited(spec, arguments));
     context.line(name);
     if (isNewRole) {
       change.asked(name, node, role, effect);
@@ -227,7 +233,7 @@ public final class NodeCommands {
                 return;
               }
               var effect = change.effect(node, role);
-              update(context, name, spec -> spec.with("Role", role));
+              change(context, arguments, name, spec -> spec.with("Role", role));
               context.line(
                   promotes
                       ? "Node " + name + " promoted to a manager in the swarm."
@@ -269,13 +275,32 @@ public final class NodeCommands {
     return new VolumeClient(context).onNode(node.id(), node.hostname());
   }
 
+  /// Changes the node's labels or role, and asks first if the leader needs consent for that.
+  static void change(
+      CommandContext context, Arguments arguments, String name, UnaryOperator<Value> edit) {
+    try {
+      update(context, name, false, edit);
+    } catch (ApiException e) {
+      if (Exit.of(e) != Exit.NEEDS_CONFIRMATION) {
+        throw e;
+      }
+      var hint = "first let another node meet these constraints, or add --yes";
+      boolean isDry = arguments.isOn("--dry-run");
+      new Danger(ApiException.reason(e), hint)
+          .confirm(context, isDry, arguments.isOn("--yes"), "Change " + name + " anyway?");
+      update(context, name, true, edit);
+    }
+  }
+
   /// A node changes by itself too, as when it comes and goes: then the edit is made on what it has
   /// become.
-  static void update(CommandContext context, String name, UnaryOperator<Value> edit) {
+  static void update(
+      CommandContext context, String name, boolean force, UnaryOperator<Value> edit) {
     VersionConflicts.retry(() -> {
       var node = document(context, name);
       long version = node.at("Version.Index").number();
-      context.send(NodesApi.update(node.get("ID").text(), version, edit.apply(node.get("Spec"))));
+      context.send(
+          NodesApi.update(node.get("ID").text(), version, edit.apply(node.get("Spec")), force));
     });
   }
 

@@ -67,6 +67,7 @@ public final class NodeTools {
             .runs(NodeTools::runDrain),
         Command.of("node label", "Show, set or remove the labels of a node")
             .takes(Positionals.some("NODE [KEY=VALUE|KEY-...]"))
+            .flags(Confirmation.YES)
             .examples("skep node label n1 disk=ssd zone-", "skep node label n1")
             .dryRun()
             .runs(NodeTools::runLabel),
@@ -243,7 +244,7 @@ public final class NodeTools {
     var node = NodeCommands.fetch(context, name);
     // An activation also makes the leader forget the node's faults.
     if (!node.spec().availability().wire().equals(wanted) || node.faults().isPresent()) {
-      NodeCommands.update(context, name, spec -> spec.with("Availability", wanted));
+      NodeCommands.update(context, name, false, spec -> spec.with("Availability", wanted));
     }
     return node.id();
   }
@@ -258,8 +259,8 @@ public final class NodeTools {
       }
     }
     if (!changes.isEmpty()) {
-      NodeCommands.update(
-          context, name, spec -> spec.with("Labels", changed(spec.get("Labels"), changes)));
+      UnaryOperator<Value> edit = spec -> spec.with("Labels", changed(spec.get("Labels"), changes));
+      NodeCommands.change(context, arguments, name, edit);
     }
     NodeCommands.fetch(context, name)
         .spec()

@@ -181,7 +181,7 @@ final class ObeyedAdviceTest {
     web("command: http 80 200 new, deploy: {placement: {constraints: [node.labels.disk==ssd]}}");
     ok("node update --label-add disk=ssd node1");
     ok("up");
-    ok("node update --label-rm disk node1");
+    ok("node update --yes --label-rm disk node1");
 
     assertThat(shop.obey(ProblemKind.SERVICE_PENDING, "doctor"))
         .containsExactly("rollback -p shop");

@@ -87,7 +87,7 @@ public final class NodeEndpoints {
     var manager = writes.manager();
     var node = Lookup.node(manager.state(), call.id());
     var spec = call.body(NodeSpec.class, Optional.of(node.spec()));
-    var request = new ControlRequest.UpdateNode(call.id(), version, spec);
+    var request = new ControlRequest.UpdateNode(call.id(), version, spec, call.flag("force"));
     // Only the followers know whether they reach each other.
     var group = manager.group();
     boolean mayCostQuorum =

@@ -98,6 +98,7 @@ record LeaderRetry(Duration timeout) {
           NOT_FOUND,
           EXISTS,
           PRECONDITION,
+          NEEDS_CONSENT,
           OUT_OF_SEQUENCE,
           UNIMPLEMENTED,
           NOT_A_MANAGER ->

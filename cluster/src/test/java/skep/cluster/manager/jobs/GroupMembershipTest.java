@@ -238,7 +238,8 @@ final class GroupMembershipTest {
     var _ =
         leader.submit(
             "ask-" + asked++,
-            new ControlRequest.UpdateNode(id, node.version().index(), node.spec().withRole(role)));
+            new ControlRequest.UpdateNode(
+                id, node.version().index(), node.spec().withRole(role), false));
   }
 
   private void appointThoseWhoAsk() {
@@ -274,7 +275,8 @@ final class GroupMembershipTest {
     var asked =
         leader.submit(
             "role-" + id + "-" + role + node.version().index(),
-            new ControlRequest.UpdateNode(id, node.version().index(), node.spec().withRole(role)));
+            new ControlRequest.UpdateNode(
+                id, node.version().index(), node.spec().withRole(role), false));
     world.runUntil(asked::isDone, LONG);
     if (asked.isCompletedExceptionally()) {
       // Refused, as the test wants to know what becomes of it all the same.

@@ -118,7 +118,7 @@ final class ClusterRequests {
     return node.id();
   }
 
-  String updateNode(String name, long version, NodeSpec spec) {
+  String updateNode(String name, long version, NodeSpec spec, boolean force) {
     var node = Lookup.node(draft.state(), name);
     inSequence(version, node.version());
     ServiceSpecCheck.size("node", spec, Limits.SPEC_BYTES_MAX);
@@ -130,6 +130,9 @@ final class ClusterRequests {
       handler.roles().mayBecomeManager(node);
     }
     VolumeGuards.checkNode(draft.state(), node.withSpec(spec));
+    if (!force) {
+      LastNodeGuard.check(draft.state(), node, node.withSpec(spec));
+    }
     var labels = new TreeMap<>(spec.labels());
     if (spec.availability() != Availability.DRAIN) {
       labels.remove(Node.REMOVAL_LABEL);

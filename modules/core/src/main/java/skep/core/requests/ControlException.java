@@ -16,6 +16,8 @@ public final class ControlException extends RuntimeException {
     NOT_FOUND("NotFound"),
     EXISTS("AlreadyExists"),
     PRECONDITION("FailedPrecondition"),
+    /// The request does harm, and is carried out only if it is repeated with consent.
+    NEEDS_CONSENT("FailedPrecondition"),
     OUT_OF_SEQUENCE("Unknown"),
     UNIMPLEMENTED("Unimplemented"),
     UNAUTHENTICATED("Unauthenticated"),

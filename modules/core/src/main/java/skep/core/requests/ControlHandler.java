@@ -133,8 +133,8 @@ public final class ControlHandler {
       case ControlRequest.DismissManager(var id, var raftId) -> roles().dismiss(id, raftId, now);
       case ControlRequest.RetireManager(var id, var raftId) -> roles().retire(id, raftId, now);
       case ControlRequest.ForgetManager(var id, var raftId) -> roles().forget(id, raftId, now);
-      case ControlRequest.UpdateNode(var name, var version, var spec) ->
-          clusterRequests().updateNode(name, version, spec);
+      case ControlRequest.UpdateNode(var name, var version, var spec, var force) ->
+          clusterRequests().updateNode(name, version, spec, force);
       case ControlRequest.AwaitNode(var name, var timeout) ->
           clusterRequests().awaitNode(name, timeout);
       case ControlRequest.NoteWrites(var held) -> clusterRequests().noteWrites(held);

@@ -356,7 +356,9 @@ public sealed interface ControlRequest {
   /// The group has removed a manager's raft id.
   record ForgetManager(String nodeId, String raftId) implements ControlRequest {}
 
-  record UpdateNode(String node, long version, NodeSpec spec) implements ControlRequest {}
+  /// @param force whether the change may take the last node from a running service
+  record UpdateNode(String node, long version, NodeSpec spec, boolean force)
+      implements ControlRequest {}
 
   /// A node's daemon is about to restart. The node is not marked Down during this time.
   record AwaitNode(String node, Duration timeout) implements ControlRequest {}

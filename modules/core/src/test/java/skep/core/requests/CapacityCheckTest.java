@@ -295,7 +295,7 @@ class CapacityCheckTest {
       var node = world.state().node("n1").orElseThrow();
       ask(
           new ControlRequest.UpdateNode(
-              "n1", node.version().index(), node.spec().withAvailability(availability)));
+              "n1", node.version().index(), node.spec().withAvailability(availability), false));
     }
     ask(new ControlRequest.AwaitNode("n1", Duration.ofSeconds(10)));
 

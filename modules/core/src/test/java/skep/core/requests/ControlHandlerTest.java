@@ -108,7 +108,8 @@ class ControlHandlerTest {
     for (var request :
         List.of(
             new ControlRequest.AddNode(manager),
-            new ControlRequest.UpdateNode("n1", used.nextVersion().index(), manager.spec()))) {
+            new ControlRequest.UpdateNode(
+                "n1", used.nextVersion().index(), manager.spec(), false))) {
       var refusal = catchThrowableOfType(ControlException.class, () -> handler.handle(request));
       assertThat(refusal.kind()).isEqualTo(Kind.PRECONDITION);
       assertThat(refusal)
@@ -350,7 +351,7 @@ class ControlHandlerTest {
             "a restart is waited for 0 to 120 s"),
         refused(
             "an old version of a node",
-            new ControlRequest.UpdateNode("n1", 7, nodeSpec),
+            new ControlRequest.UpdateNode("n1", 7, nodeSpec, false),
             Kind.OUT_OF_SEQUENCE,
             "rpc error: code = Unknown desc = update out of sequence"),
         refused(
@@ -445,7 +446,7 @@ class ControlHandlerTest {
     draft.put(StoredObjects.service("s2", "large").withSpec(StoredObjects.spec("large", 30_000)));
     var worker = draft.state().node("n1").orElseThrow();
     var promotion =
-        new ControlRequest.UpdateNode("n1", 1, worker.spec().withRole(NodeRole.MANAGER));
+        new ControlRequest.UpdateNode("n1", 1, worker.spec().withRole(NodeRole.MANAGER), false);
 
     assertThat(catchThrowableOfType(ControlException.class, () -> handler.handle(promotion)))
         .hasMessageContaining("n1 cannot be a manager: the swarm needs 119 % of its capacity")
@@ -635,7 +636,8 @@ class ControlHandlerTest {
 
     var id =
         handler.handle(
-            new ControlRequest.UpdateNode("host-n1", 1, spec.withAvailability(Availability.DRAIN)));
+            new ControlRequest.UpdateNode(
+                "host-n1", 1, spec.withAvailability(Availability.DRAIN), false));
 
     assertThat(id).isEqualTo("n1");
     assertThat(draft.state().node("n1").orElseThrow().spec().availability())

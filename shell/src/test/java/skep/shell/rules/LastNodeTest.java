@@ -1,0 +1,84 @@
+package skep.shell.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import skep.cluster.sim.VirtualSwarm;
+
+/// A change of a node's labels or role that takes the last node from a running service.
+@SuppressWarnings("NullAway.Init") // set before each test
+final class LastNodeTest {
+  private static final String FINDING = "web would stop on node1, and no other node could run it";
+
+  @AutoClose private VirtualSwarm swarm;
+
+  @BeforeEach
+  void start() throws IOException {
+    swarm = new VirtualSwarm("manager");
+    swarm.skep("node label node1 disk=ssd").exits(0);
+  }
+
+  private void create(String constraint) {
+    swarm
+        .skep(
+            "service create --no-resolve-image --name web --constraint node.hostname==node1 --constraint %s app"
+                .formatted(constraint))
+        .exits(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node.labels.disk==ssd, node update --label-rm disk node1",
+    "node.labels.disk==ssd, node label node1 disk=hdd",
+    "node.labels.zone!=b, node update --label-add zone=b node1"
+  })
+  void a_script_needs_the_flag(String constraint, String line) {
+    create(constraint);
+
+    assertThat(swarm.skep(line).exits(9).err()).contains(FINDING, constraint, "--yes");
+    assertThat(swarm.skep(line + " --dry-run").exits(0).err()).contains(FINDING);
+    swarm.pass(Duration.ofSeconds(5));
+    assertThat(swarm.running("web")).hasSize(1);
+
+    assertThat(swarm.skep(line + " --yes").exits(0).err()).contains(FINDING);
+    swarm.await("web stops", () -> swarm.running("web").isEmpty());
+  }
+
+  @Test
+  void a_change_of_role_is_guarded_too() {
+    create("node.role==manager");
+
+    assertThat(swarm.skep("node demote node1").exits(9).err()).contains(FINDING);
+    assertThat(swarm.skep("node update --role worker node1").exits(9).err()).contains(FINDING);
+  }
+
+  @Test
+  void a_person_is_asked() {
+    create("node.labels.disk==ssd");
+
+    swarm.skep("node label node1 disk-", "n").exits(9);
+    swarm.skep("node label node1 disk-", "y").exits(0).prints("");
+  }
+
+  @Test
+  void a_service_that_has_another_active_node_or_does_not_run_needs_no_consent() {
+    swarm
+        .skep("service create --no-resolve-image --name web --constraint node.labels.disk==ssd app")
+        .exits(0);
+    swarm.skep("node label node2 disk=ssd").exits(0);
+    swarm.skep("node pause node2").exits(0);
+    swarm.skep("node label node1 disk-").exits(9);
+
+    swarm.skep("node activate node2").exits(0);
+    swarm.skep("node label node1 disk-").exits(0).complains("");
+
+    swarm.skep("service scale web=0").exits(0);
+    swarm.skep("node label node2 disk-").exits(0).complains("");
+  }
+}
