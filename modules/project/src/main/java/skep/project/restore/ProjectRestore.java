@@ -256,12 +256,14 @@ public final class ProjectRestore {
     var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs);
     leaveMembersEmpty(wanted, snapshots, aliases, deployed);
     var project = new RestoredProject(context, SpecJson.read(specs), uses);
+    var room = RestoreRoom.read(context, project.specs(), wanted.isEmpty() ? List.of() : snapshots);
     var point =
         new RestorePoint(
             options.at(), context.ui(), each -> BackupClient.holdOn(context, each), this::describe);
     var plan =
         point.plan(
-            snapshots, usable -> RestorePlan.of(uses, wanted, homes, usable, aliases, project));
+            snapshots,
+            usable -> RestorePlan.of(uses, wanted, homes, usable, aliases, project, room));
     requireNoObstacle(plan);
     plan.steps().forEach(this::requireGuardedPaths);
     var time = point.timeOfSecrets(plan, history, it -> values.relevant(history.at(it), specs));

@@ -1,7 +1,6 @@
 package skep.project.restore;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +12,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -70,7 +71,8 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
       Map<String, String> homes,
       List<FoundSnapshot> snapshots,
       VolumeAliases aliases,
-      RestoreAbilities abilities) {
+      RestoreAbilities abilities,
+      RestoreRoom room) {
     var obstacles = new TreeMap<String, String>();
     var sources = new TreeMap<String, FoundSnapshot>();
     var names = new TreeMap<String, String>();
@@ -95,6 +97,7 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     var steps = new ArrayList<RestoreStep>();
     var open = new TreeSet<>(sources.keySet());
     var placed = new TreeMap<>(homes);
+    var restoredBytes = new TreeMap<String, Long>();
     while (!open.isEmpty()) {
       var tied = tiedTo(open.first(), uses);
       var bySource = new LinkedHashMap<FoundSnapshot, List<String>>();
@@ -112,7 +115,19 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
             refusal.ifPresent(refusals::add);
             return refusal.isEmpty();
           };
-      var node = node(tied, homes, bySource.keySet(), takes);
+      long bytes =
+          bySource.keySet().stream().mapToLong(it -> it.snapshot().sizeBytes().orElse(0L)).sum();
+      ToLongFunction<Node> filled = it -> bytes + restoredBytes.getOrDefault(it.id(), 0L);
+      boolean isShared = tied.stream().allMatch(use -> use.slot() == 0);
+      // Among the nodes with room, the data of replicas is spread, and a project stays together.
+      var order =
+          Comparator.comparing((Node it) ->
+                  room.shortage(it, services(uses, tied, placed, it), filled.applyAsLong(it)))
+              .thenComparingLong(it -> replicas(uses, tied, placed, it))
+              .thenComparing(it -> !(isShared && homes.containsValue(it.id())))
+              .thenComparingLong(it -> -room.unclaimedMemory(it));
+      var node = candidates(tied, homes, bySource.keySet()).sorted(order).filter(takes).findFirst();
+      node.ifPresent(it -> restoredBytes.merge(it.id(), bytes, Long::sum));
       node.ifPresent(it -> tied.forEach(use -> placed.put(use.volume(), it.id())));
       bySource.forEach((source, volumes) -> {
         if (node.isEmpty()) {
@@ -188,12 +203,18 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// A project stays on one node where it can, but the data of replicas is spread.
-  private static Optional<Node> node(
-      List<DataUse> tied,
-      Map<String, String> homes,
-      Set<FoundSnapshot> sources,
-      Predicate<Node> takes) {
+  /// Counts the volumes on `node` that belong to single replicas of the services of `tied`.
+  private static long replicas(
+      List<DataUse> uses, List<DataUse> tied, Map<String, String> homes, Node node) {
+    return uses.stream()
+        .filter(use -> use.slot() > 0 && node.id().equals(homes.get(use.volume())))
+        .filter(use -> tied.stream().anyMatch(it -> it.service().equals(use.service())))
+        .count();
+  }
+
+  /// The active nodes that can read `sources`, meet the constraints and have the other volumes.
+  private static Stream<Node> candidates(
+      List<DataUse> tied, Map<String, String> homes, Set<FoundSnapshot> sources) {
     var nodes = new ArrayList<>(sources.iterator().next().nodes());
     sources.forEach(source -> nodes.retainAll(source.nodes()));
     nodes.removeIf(node -> node.spec().availability() != Availability.ACTIVE);
@@ -202,11 +223,6 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
           !Constraint.allMet(use.constraints(), node)
               || !homes.getOrDefault(use.volume(), node.id()).equals(node.id()));
     }
-    int slot = tied.stream().mapToInt(use -> Math.max(use.slot(), 1)).min().orElse(1);
-    Collections.rotate(nodes, 1 - slot);
-    if (tied.stream().allMatch(use -> use.slot() == 0)) {
-      nodes.sort(Comparator.comparing(node -> !homes.containsValue(node.id())));
-    }
-    return nodes.stream().filter(takes).findFirst();
+    return nodes.stream();
   }
 }

@@ -17,8 +17,10 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject;
 import skep.compose.ProjectOptions;
+import skep.compose.StackSpecs;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.Task;
 import skep.project.data.VolumeAliases;
 import skep.project.restore.RestorePlan.FoundSnapshot;
 import skep.project.stack.SpecJson;
@@ -34,20 +36,29 @@ class RestorePlanTest {
       "x-skep-backup: {repo: /b, password-secret: pw, schedule: '@daily', exclude: [cache]}\n";
   private static final List<Node> NODES = List.of(node("n1"), node("n2"));
 
+  private static final long GIB = 1L << 30;
+
+  private final List<Task> tasks = new ArrayList<>();
+  private final Map<String, Long> freeBytes = new TreeMap<>();
   private final List<FoundSnapshot> snapshots = new ArrayList<>();
   private final SortedMap<String, String> keptAs = new TreeMap<>();
 
   private static Node node(String name) {
+    return node(name, 8, false);
+  }
+
+  private static Node node(String name, int gibibytes, boolean isFull) {
     return ModelJson.read(
         Node.class,
         """
         {"ID": "%1$s", "Spec": {"Role": "worker", "Availability": "active"},
-         "Description": {"Hostname": "%1$s"}, "Status": {"State": "ready"}}\
+         "Description": {"Hostname": "%1$s", "Resources": {"MemoryBytes": %2$d}%3$s},
+         "Status": {"State": "ready"}}\
         """
-            .formatted(name));
+            .formatted(name, gibibytes * GIB, isFull ? ", \"SkepFullDisk\": \"/\"" : ""));
   }
 
-  private static ProjectData data(String file, VolumeInfo... known) throws ComposeException {
+  private static StackSpecs specs(String file) throws ComposeException {
     var source =
         new ComposeProject.Source(
             List.of(),
@@ -55,9 +66,11 @@ class RestorePlanTest {
             new TreeMap<>(),
             List.of(),
             path -> Optional.of(file.getBytes(UTF_8)).filter(_ -> path.equals("/p/compose.yaml")));
-    return ProjectData.of(
-        SpecJson.read(ComposeApp.read(ProjectOptions.of(source), true).specs()).values(),
-        List.of(known));
+    return ComposeApp.read(ProjectOptions.of(source), true).specs();
+  }
+
+  private static ProjectData data(String file, VolumeInfo... known) throws ComposeException {
+    return ProjectData.of(SpecJson.read(specs(file)).values(), List.of(known));
   }
 
   private void snapshot(String id, boolean isDump, List<Node> nodes, String... volumes) {
@@ -69,6 +82,7 @@ class RestorePlanTest {
             .isDump(isDump)
             .isPlanned(true)
             .swarm("swarm")
+            .sizeBytes(Optional.of(5 * GIB))
             .build();
     snapshots.add(new FoundSnapshot(snapshot, new TreeMap<>(), nodes));
   }
@@ -94,7 +108,8 @@ class RestorePlanTest {
           public Optional<String> refusal(Node node, Set<String> services) {
             return Optional.empty();
           }
-        });
+        },
+        new RestoreRoom(SpecJson.read(specs(file)), tasks, freeBytes));
   }
 
   private static List<String> steps(RestorePlan plan) {
@@ -139,6 +154,52 @@ class RestorePlanTest {
 
     assertThat(steps(plan(file, Map.of())))
         .containsExactly("s3[p_a]n2", "s1[" + name + "1]n1", "s2[" + name + "2]n2");
+  }
+
+  /// Returns the nodes for two volumes of 5 GiB each, whose services are limited to 2 GiB.
+  private List<String> chosen(Map<String, String> homes, Node... nodes) throws ComposeException {
+    var file =
+        """
+        services:
+          a: {image: x, volumes: ["a:/a"], mem_limit: 2g}
+          b: {image: x, volumes: ["b:/b"], mem_limit: 2g}
+        volumes: {a: {}, b: {}}
+        """;
+    snapshot("a", false, List.of(nodes), "p_a");
+    snapshot("b", false, List.of(nodes), "p_b");
+    return plan(file, homes).steps().stream().map(step -> step.node().name()).toList();
+  }
+
+  @Test
+  void the_node_with_the_most_unclaimed_memory_gets_the_project() throws Exception {
+    assertThat(chosen(Map.of(), node("n1"), node("n2", 16, false))).containsExactly("n2", "n2");
+
+    tasks.add(
+        ModelJson.read(
+            Task.class,
+            """
+            {"ID": "t", "NodeID": "n2", "Spec": {"ContainerSpec": {}, "Resources": {"Limits": {"MemoryBytes": %d}}}}\
+            """
+                .formatted(10 * GIB)));
+    assertThat(chosen(Map.of(), node("n1"), node("n2", 16, false))).containsExactly("n1", "n1");
+  }
+
+  @Test
+  void a_project_stays_with_its_data_unless_that_node_lacks_memory() throws Exception {
+    var homes = Map.of("p_a", "n1");
+
+    assertThat(chosen(homes, node("n1"), node("n2", 16, false))).containsExactly("n1");
+    assertThat(chosen(homes, node("n1", 3, false), node("n2"))).containsExactly("n2");
+    assertThat(chosen(homes, node("n1", 1, false), node("n2", 2, false))).containsExactly("n2");
+  }
+
+  @Test
+  void a_node_without_room_on_its_disk_is_the_last_choice() throws Exception {
+    assertThat(chosen(Map.of(), node("n1", 16, true), node("n2"))).containsExactly("n2", "n2");
+    assertThat(chosen(Map.of(), node("n1", 16, true))).containsExactly("n1", "n1");
+
+    freeBytes.put("n1", 7 * GIB);
+    assertThat(chosen(Map.of(), node("n1", 16, false), node("n2"))).containsExactly("n1", "n2");
   }
 
   @Test
