@@ -277,8 +277,23 @@ public record TaskSpec(
   @Json
   public record PlacementPreference(@Json.Property("Spread") SpreadOver spread) {
 
+    private static final String NODE_LABEL = "node.labels.";
+    private static final String ENGINE_LABEL = "engine.labels.";
+
     public PlacementPreference {
       spread = Fields.or(spread, new SpreadOver(""));
+    }
+
+    /// Returns the node's value of the label to spread over; empty if the node lacks that label.
+    public String labelValue(Node node) {
+      var label = spread.spreadDescriptor();
+      if (label.startsWith(NODE_LABEL)) {
+        return node.spec().labels().getOrDefault(label.substring(NODE_LABEL.length()), "");
+      }
+      var ofEngine = node.description().engine().labels();
+      return label.startsWith(ENGINE_LABEL)
+          ? ofEngine.getOrDefault(label.substring(ENGINE_LABEL.length()), "")
+          : "";
     }
   }
 

@@ -2,6 +2,7 @@ package skep.core.orchestrator;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -13,6 +14,7 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.TaskSpec.PlacementPreference;
 import skep.model.Volume.Home;
 import skep.spec.DataMounts.Scope;
 
@@ -78,13 +80,20 @@ public final class ReplicatedReconciler implements Reconciler {
     }
   }
 
-  /// @param index number of slots before this one on the same node; 0 without a node
-  private record Ranked(Slot slot, boolean isAtHome, boolean isRunning, int index) {}
+  /// @param index the slot's place, from 1, among those of its node or of its label's value; 0
+  ///   without a node
+  private record Ranked(Slot slot, boolean isAtHome, boolean isRunning, int index) {
+    static final Comparator<Ranked> KEPT_FIRST =
+        Comparator.comparing((Ranked one) -> !one.isAtHome())
+            .thenComparing(one -> !one.isRunning())
+            .thenComparingInt(Ranked::index)
+            .thenComparingInt(one -> one.slot().number());
+  }
 
-  /// The slots to remove when only `kept` may remain: first those that do not run, then those on
-  /// the nodes with most tasks of this service, higher slots first. A slot at the home of the
-  /// service's volume always stays. Slots with volumes of their own go by number alone, so that
-  /// scaling up again finds the same data.
+  /// The slots to remove when only `kept` may remain: first those that do not run, then those of
+  /// the fullest values of the spread preferences, then those on the nodes with most tasks of this
+  /// service, higher slots first. A slot at the home of the service's volume always stays. Slots
+  /// with volumes of their own go by number alone, so that scaling up again finds the same data.
   private static List<Slot> victims(
       ClusterState state, Service service, List<Slot> slots, int kept) {
     var facts = new VolumeFacts(state);
@@ -115,11 +124,25 @@ public final class ReplicatedReconciler implements Reconciler {
           slot.newest().filter(task -> NodeFitness.isHealthy(state, task)).isPresent();
       ranked.add(new Ranked(slot, isAtHome, isRunning, index));
     }
-    ranked.sort(
-        Comparator.comparing((Ranked one) -> !one.isAtHome())
-            .thenComparing(one -> !one.isRunning())
-            .thenComparingInt(Ranked::index)
-            .thenComparingInt(one -> one.slot().number()));
+    ranked.sort(Ranked.KEPT_FIRST);
+    var preferences = service.spec().taskTemplate().placement().preferences();
+    for (int depth = preferences.size(); depth > 0; depth--) {
+      interleave(state, ranked, preferences.subList(0, depth));
+    }
     return ranked.subList(kept, ranked.size()).stream().map(Ranked::slot).toList();
+  }
+
+  /// Orders the slots so that the values of these preferences take turns. The slots of one value
+  /// keep their order.
+  private static void interleave(
+      ClusterState state, List<Ranked> ranked, List<PlacementPreference> preferences) {
+    var counts = new LinkedHashMap<List<String>, Integer>();
+    ranked.replaceAll(one -> {
+      var node = one.slot().newest().flatMap(Task::nodeId).flatMap(state::node);
+      var values = node.map(it -> preferences.stream().map(by -> by.labelValue(it)).toList());
+      int index = values.map(key -> counts.merge(key, 1, Integer::sum)).orElse(0);
+      return new Ranked(one.slot(), one.isAtHome(), one.isRunning(), index);
+    });
+    ranked.sort(Ranked.KEPT_FIRST);
   }
 }

@@ -395,9 +395,6 @@ public final class Scheduler implements Reconciler {
   /// service, among the branches that have a suitable node. A branch whose nodes all have recent
   /// failures is used last.
   static final class SpreadTree {
-    private static final String NODE_LABEL = "node.labels.";
-    private static final String ENGINE_LABEL = "engine.labels.";
-
     private final List<PlacementPreference> preferences;
     private final Supplier<Candidates> newLeaf;
     private final SortedMap<String, SpreadTree> branches = new TreeMap<>();
@@ -419,10 +416,9 @@ public final class Scheduler implements Reconciler {
         leaf.add(index);
         return;
       }
-      var label = preferences.getFirst().spread().spreadDescriptor();
       branches
           .computeIfAbsent(
-              labelValue(label, load.node()),
+              preferences.getFirst().labelValue(load.node()),
               absent -> new SpreadTree(preferences.subList(1, preferences.size()), newLeaf))
           .add(index, load);
     }
@@ -473,19 +469,6 @@ public final class Scheduler implements Reconciler {
         }
       }
       return best;
-    }
-
-    private static String labelValue(String descriptor, Node node) {
-      if (descriptor.startsWith(NODE_LABEL)) {
-        return node.spec().labels().getOrDefault(descriptor.substring(NODE_LABEL.length()), "");
-      }
-      if (descriptor.startsWith(ENGINE_LABEL)) {
-        return node.description()
-            .engine()
-            .labels()
-            .getOrDefault(descriptor.substring(ENGINE_LABEL.length()), "");
-      }
-      return "";
     }
   }
 }

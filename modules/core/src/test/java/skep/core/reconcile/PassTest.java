@@ -14,8 +14,10 @@ import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.Placement;
+import skep.model.TaskSpec.PlacementPreference;
 import skep.model.TaskSpec.RestartCondition;
 import skep.model.TaskSpec.RestartPolicy;
+import skep.model.TaskSpec.SpreadOver;
 
 /// Whole passes as text: what happens to services when users, nodes and time move.
 final class PassTest {
@@ -157,6 +159,23 @@ final class PassTest {
             web.3 n1 RUNNING -> RUNNING t3
             web.4 n2 RUNNING -> RUNNING t6\
             """);
+  }
+
+  @Test
+  void scaling_down_keeps_the_spread_over_zones() {
+    world.nodes("n1", "n2", "n3", "n4");
+    List.of("n1", "n2", "n3").forEach(node -> world.label(node, "zone", "a"));
+    world.label("n4", "zone", "b");
+    var byZone = List.of(new PlacementPreference(new SpreadOver("node.labels.zone")));
+    var spec = World.spec("web", ServiceMode.replicated(8));
+    var placement = Placement.ANYWHERE.withPreferences(byZone);
+    world.service(spec.withTaskTemplate(spec.taskTemplate().withPlacement(placement))).run();
+
+    world.scale("web", 4);
+    world.run();
+
+    var nodes = world.tasks().lines().map(line -> line.split(" ", -1)[1]).sorted().toList();
+    assertThat(nodes).containsExactly("n1", "n2", "n4", "n4");
   }
 
   @Test
