@@ -61,12 +61,16 @@ public final class ComposeProject {
       List<String> profiles,
       Files files) {}
 
+  /// More services than this do not fit into one deployment.
+  private static final int SERVICES_MAX = 5_000;
+
   private final ProjectOptions options;
   private final ComposeFaults faults = new ComposeFaults();
   private final SourceFiles sourceFiles;
   private final ProjectLocation location;
   private final Mapping complete;
   private Mapping tree;
+  private Set<String> awaited;
   private final Mapping neighbours;
 
   /// Reads the project without the values that are wrong; the caller checks the faults.
@@ -112,8 +116,9 @@ public final class ComposeProject {
     this.sourceFiles = new SourceFiles(options.source(), faults);
     this.location = locate.apply(sourceFiles, faults);
     var home = options.source().environment().getOrDefault("HOME", "~");
-    this.complete = new ComposeLoader(sourceFiles, location, home, faults).load();
+    this.complete = limited(new ComposeLoader(sourceFiles, location, home, faults).load());
     this.tree = wanted(complete);
+    this.awaited = OrderLabels.awaited(tree);
     var near = new LinkedHashMap<>(complete.fields("services"));
     near.entrySet()
         .removeIf(each ->
@@ -123,6 +128,20 @@ public final class ComposeProject {
     ComposeKeys.file(location.variables().dialect()).refuse(neighbours, "", faults);
     References.check(tree, faults);
     VolumeLabels.check(tree, faults);
+  }
+
+  /// Refuses a project with too many services, and drops them so that no later step works on them.
+  private Mapping limited(Mapping file) {
+    int count = file.fields("services").size();
+    if (count <= SERVICES_MAX) {
+      return file;
+    }
+    faults.fault(
+        ComposeNode.Place.NOWHERE,
+        "",
+        "the project has %d services, and at most %d are possible; split it"
+            .formatted(count, SERVICES_MAX));
+    return file.without("services");
   }
 
   /// Reads the named files as `stack deploy` does; without any, the project that `up` finds.
@@ -157,6 +176,12 @@ public final class ComposeProject {
 
   void rewrite(UnaryOperator<Mapping> change) {
     tree = change.apply(tree);
+    awaited = OrderLabels.awaited(tree);
+  }
+
+  /// Whether a service of the [#tree] waits until the named one has completed.
+  boolean isAwaited(String name) {
+    return awaited.contains(name);
   }
 
   ProjectOptions options() {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -23,8 +24,12 @@ final class OrderLabels {
   /// What each service waits for, by `depends_on` or implied.
   private final SortedMap<String, SortedSet<String>> waits = new TreeMap<>();
 
+  /// The services whose completion another service awaits, whatever its profile is.
+  private final Set<String> awaited;
+
   OrderLabels(ComposeProject project) {
     this.project = project;
+    this.awaited = awaited(project.complete());
     this.services = new TreeMap<>(project.neighbours().fields("services"));
     services.forEach(
         (name, service) -> waits.put(name, new TreeSet<>(service.fields("depends_on").keySet())));
@@ -33,6 +38,15 @@ final class OrderLabels {
         implied(service).keySet().stream()
             .filter(other -> !leadsTo(other, name))
             .forEach(other -> waits.computeIfAbsent(name, _ -> new TreeSet<>()).add(other)));
+  }
+
+  /// Returns the services of `file` whose completion another service awaits.
+  static Set<String> awaited(Mapping file) {
+    return file.fields("services").values().stream()
+        .flatMap(service -> service.fields("depends_on").entrySet().stream())
+        .filter(use -> use.getValue().text("condition").equals("service_completed_successfully"))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// The dependencies that Compose derives from other keys, and for each whether the service
@@ -90,7 +104,7 @@ final class OrderLabels {
     added.put(ComposeOrder.AFTER, joined(after));
     added.put(ComposeOrder.OPTIONAL, joined(optional));
     added.put(ComposeOrder.RESTART_WITH, joined(restarting));
-    added.put(ComposeOrder.ONE_SHOT, isAwaited(name) ? role(service) : "");
+    added.put(ComposeOrder.ONE_SHOT, awaited.contains(name) ? role(service) : "");
     added.values().removeIf(String::isEmpty);
     if (added.isEmpty()) {
       return service;
@@ -106,13 +120,6 @@ final class OrderLabels {
     return keys.stream()
         .map(key -> StackSpecs.serviceName(project.location().name(), key))
         .collect(Collectors.joining(","));
-  }
-
-  private boolean isAwaited(String name) {
-    return project.complete().fields("services").values().stream()
-        .map(other -> other.fields("depends_on").get(name))
-        .anyMatch(
-            use -> use != null && use.text("condition").equals("service_completed_successfully"));
   }
 
   private static String role(Mapping service) {

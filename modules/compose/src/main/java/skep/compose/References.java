@@ -1,5 +1,6 @@
 package skep.compose;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,33 @@ final class References {
           references.service("services." + name, service);
           waits.put(name, List.copyOf(service.fields("depends_on").keySet()));
         });
+    dropStartable(waits);
     waits.keySet().forEach(name -> references.circle(name, waits));
+  }
+
+  /// Removes the services that can start in some order, which takes linear time. Only services that
+  /// are in a circle or wait for one remain.
+  private static void dropStartable(Map<String, List<String>> waits) {
+    var awaited = new TreeMap<String, Integer>();
+    var waiters = new TreeMap<String, List<String>>();
+    waits.forEach((name, others) ->
+        others.stream()
+            .filter(waits::containsKey)
+            .forEach(other -> {
+              awaited.merge(name, 1, Integer::sum);
+              waiters.computeIfAbsent(other, _ -> new ArrayList<>()).add(name);
+            }));
+    var startable = new ArrayDeque<>(waits.keySet());
+    startable.removeIf(awaited::containsKey);
+    while (!startable.isEmpty()) {
+      var name = startable.remove();
+      waits.remove(name);
+      for (var waiter : waiters.getOrDefault(name, List.of())) {
+        if (awaited.merge(waiter, -1, Integer::sum) == 0) {
+          startable.add(waiter);
+        }
+      }
+    }
   }
 
   private void service(String path, ComposeNode service) {

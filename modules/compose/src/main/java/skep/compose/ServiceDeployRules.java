@@ -21,14 +21,12 @@ final class ServiceDeployRules {
   private final String name;
   private final ComposeNode service;
   private final ComposeNode deploy;
-  private final ComposeNode file;
 
   ServiceDeployRules(ServiceReader reader) {
     this.reader = reader;
     this.name = reader.name();
     this.service = reader.service();
     this.deploy = reader.deploy();
-    this.file = reader.project().tree();
   }
 
   /// A value that may stand under `deploy` or, as in older files, in the service itself.
@@ -146,8 +144,9 @@ final class ServiceDeployRules {
           .present("Window", reader.nanos(policy.get(), "window"))
           .value();
     }
+    // As in Compose, a service whose completion others await does not start again.
     boolean isOnce = !service.has("restart") || service.text("restart").equals("no");
-    if (isOnce && (isAwaited() || isScheduled())) {
+    if (isOnce && (reader.project().isAwaited(name) || isScheduled())) {
       return Value.noFields().with("Condition", Value.of("on-failure"));
     }
     if (!service.has("restart")) {
@@ -174,15 +173,6 @@ final class ServiceDeployRules {
             "MaxAttempts",
             attempts.map(text -> Value.of(Long.parseLong(text))).orElse(Value.nothing()))
         .value();
-  }
-
-  /// Whether other services wait until this one has completed. It does not start again then, as in
-  /// Compose.
-  private boolean isAwaited() {
-    return file.fields("services").values().stream()
-        .map(other -> other.fields("depends_on").get(name))
-        .anyMatch(
-            use -> use != null && use.text("condition").equals("service_completed_successfully"));
   }
 
   Value placement() {
