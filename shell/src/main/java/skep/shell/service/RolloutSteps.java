@@ -5,7 +5,6 @@ import skep.health.ServiceHealth;
 import skep.health.ServiceHealth.ServiceState;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
-import skep.model.Deployment.ServiceRollout;
 import skep.model.RolloutState;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.terminal.Console;
@@ -67,14 +66,16 @@ public final class RolloutSteps {
         .or(() -> RolloutText.download(row))
         .or(() -> RolloutText.line(row))
         .or(() -> RolloutText.doubt(rollout))
-        .orElseGet(() -> tasks(rollout, row.health().orElseThrow()));
+        .orElseGet(() -> tasks(row));
   }
 
-  private static String tasks(ServiceRollout rollout, ServiceHealth health) {
+  private static String tasks(RolloutRow row) {
+    var rollout = row.rollout();
+    var health = row.health().orElseThrow();
     if (health.state() == ServiceState.COMPLETE) {
       return "complete";
     }
-    var error = RolloutText.errors(health).stream().findFirst().orElse(health.reason());
+    var error = RolloutText.obstacle(row);
     if (!error.isEmpty()) {
       return error;
     } else if (health.service().spec().mode().isJob()) {

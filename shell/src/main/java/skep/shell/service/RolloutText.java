@@ -124,6 +124,21 @@ public final class RolloutText {
                 : comparison.urlDeadline().map(_ -> comparison.reason()));
   }
 
+  /// Returns the first reason why the service of `row` lacks tasks; empty if none is known. While a
+  /// task restarts, the reason is the error of the task before it.
+  public static String obstacle(RolloutRow row) {
+    var judge = row.judge().orElseThrow();
+    var health = judge.health();
+    boolean fitsNoNode =
+        row.rollout().phase() == RolloutPhase.STARTING
+            && !health.service().spec().mode().isReplicated()
+            && health.tasks().isEmpty()
+            && judge.oldTasks().isEmpty();
+    return fitsNoNode
+        ? ServiceWhy.NO_NODE_FOR_GLOBAL
+        : errors(health).stream().findFirst().orElse(health.reason());
+  }
+
   /// What is wrong with tasks, one line each.
   public static List<String> errors(ServiceHealth health) {
     var rows = RolloutJudge.currentTasks(health);

@@ -71,6 +71,9 @@ import skep.text.Value;
 /// `skep service why`: why a service is not what it should be, from what the swarm knows: where its
 /// tasks cannot go, what they logged when they failed, which nodes are missing.
 public final class ServiceWhy {
+  static final String NO_NODE_FOR_GLOBAL =
+      "the service is global, and no node meets its constraints";
+
   private static final int LOG_LINES = 5;
   private static final Duration LOG_LIMIT = Duration.ofSeconds(4);
 
@@ -254,7 +257,7 @@ public final class ServiceWhy {
     boolean fitsNoNode =
         health.desired() == 0 && ended.isEmpty() && !service.spec().mode().isReplicated();
     if (fitsNoNode) {
-      line("the service is global, and no node meets its constraints");
+      line(NO_NODE_FOR_GLOBAL);
       constraints();
     }
     if ((fitsNoNode || health.running() < health.desired()) && !isExplained) {

@@ -23,7 +23,6 @@ import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
-import skep.model.Deployment.ServiceRollout;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.rollout.RolloutWatch;
@@ -321,7 +320,7 @@ public final class StackWait {
       var tasks = row.judge().stream().flatMap(judge -> judge.tasks().stream());
       graces.observe(tasks.filter(task -> task.stopTimeout().isPresent()).toList());
       rollout.canary().ifPresent(canary -> starts.observe(canary, context.pacer().now()));
-      var state = RolloutText.line(row).orElseGet(() -> count(rollout, row.health().orElseThrow()));
+      var state = RolloutText.line(row).orElseGet(() -> count(row));
       state += visitors.note(rollout);
       return new ShownRow(row, state, rollout.phase().isOver() || hasStarted(row), false);
     }
@@ -339,16 +338,16 @@ public final class StackWait {
   }
 
   /// Tasks of the old version are not counted, although they still serve.
-  private static String count(ServiceRollout rollout, ServiceHealth health) {
+  private static String count(RolloutRow row) {
+    var health = row.health().orElseThrow();
     if (health.state() == ServiceState.COMPLETE) {
       return "complete";
     }
-    // While a task restarts, the error is that of the one before it.
-    var error = RolloutText.errors(health).stream().findFirst().orElse(health.reason());
+    var error = RolloutText.obstacle(row);
     var count =
         health.service().spec().mode().isJob()
             ? "%d/%d complete".formatted(health.completed(), health.desired())
-            : health.count() + (rollout.isUpdate() ? " updated" : " running");
+            : health.count() + (row.rollout().isUpdate() ? " updated" : " running");
     return count + (error.isEmpty() ? "" : "  " + error);
   }
 
