@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,11 +36,17 @@ public final class HostFirewall implements AutoCloseable {
 
   private volatile FirewallState state;
   private volatile Optional<Member> member = Optional.empty();
-  private volatile Optional<List<PublishedPort>> published = Optional.empty();
+  private volatile Optional<Published> published = Optional.empty();
   private volatile List<String> nodes = List.of();
   private volatile Runnable onChange = () -> {};
   private volatile boolean hasLeft;
   private volatile boolean isClosed;
+
+  /// The private ports for which skep has had a rule. They are remembered, so that the rule returns
+  /// after a fault of the port. Only the firewall's thread uses this set.
+  private final Set<PublishedPort> keptOpen = new TreeSet<>();
+
+  private record Published(List<PublishedPort> ports, List<PublishedPort> privatePorts) {}
 
   private record Member(int swarmPort, int raftPort, BooleanSupplier isManager) {}
 
@@ -71,9 +79,12 @@ public final class HostFirewall implements AutoCloseable {
   }
 
   /// Sets the ports of the ingress that are to be open.
-  public void publish(List<PublishedPort> ports) {
-    if (!published.equals(Optional.of(ports))) {
-      published = Optional.of(List.copyOf(ports));
+  ///
+  /// @param privatePorts the ports that are open only if skep has opened them before
+  public void publish(List<PublishedPort> ports, List<PublishedPort> privatePorts) {
+    var next = Optional.of(new Published(List.copyOf(ports), List.copyOf(privatePorts)));
+    if (!published.equals(next)) {
+      published = next;
       wakeUps.release();
     }
   }
@@ -115,11 +126,13 @@ public final class HostFirewall implements AutoCloseable {
     boolean isInformed =
         hasLeft || (member.isPresent() && published.isPresent() && !nodes.isEmpty());
     boolean isManaged = host.isManaged();
-    var ports = published.orElse(List.of());
+    var wanted = published.orElse(new Published(List.of(), List.of()));
+    var ports = wanted.ports();
     var rules = state.rules();
     var error = "";
     try {
       rules = host.read();
+      ports = rules.map(active -> toOpen(wanted, active)).orElse(ports);
       if (isManaged && rules.isPresent() && change(rules.get(), needs(ports), isInformed)) {
         rules = host.read();
       }
@@ -139,6 +152,15 @@ public final class HostFirewall implements AutoCloseable {
     if (isManaged && (isInformed || !error.isEmpty())) {
       host.report(error.isEmpty() ? "ok" : error);
     }
+  }
+
+  /// Returns the wanted ports, without the private ones that skep has not opened before.
+  private List<PublishedPort> toOpen(Published wanted, Ruleset rules) {
+    keptOpen.retainAll(wanted.privatePorts());
+    wanted.privatePorts().stream().filter(rules::isOpenedBySkep).forEach(keptOpen::add);
+    return wanted.ports().stream()
+        .filter(port -> keptOpen.contains(port) || !wanted.privatePorts().contains(port))
+        .toList();
   }
 
   /// Returns whether any command was run.

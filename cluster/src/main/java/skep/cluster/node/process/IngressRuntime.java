@@ -378,7 +378,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private List<PortFault> apply(IngressTable table) {
     servedFirewall = firewall();
     var faults = listen(table);
-    firewall.ifPresent(host -> host.publish(FirewallState.toOpen(table, faults)));
+    firewall.ifPresent(host ->
+        host.publish(FirewallState.toOpen(table, faults), FirewallState.privatePorts(table)));
     return servedFirewall.faults(table, faults);
   }
 

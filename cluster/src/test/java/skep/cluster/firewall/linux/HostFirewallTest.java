@@ -31,7 +31,7 @@ class HostFirewallTest {
 
   private void inform() {
     firewall.managerPorts(2377, 7800, () -> isManager);
-    firewall.publish(List.of(WEB));
+    firewall.publish(List.of(WEB), List.of());
     firewall.nodes(List.of("10.0.0.2", "198.18.0.2"));
     firewall.reconcile();
   }
@@ -63,7 +63,7 @@ class HostFirewallTest {
     assertThat(host.status).isEqualTo("ok");
 
     isManager = false;
-    firewall.publish(List.of());
+    firewall.publish(List.of(), List.of());
     firewall.nodes(List.of());
     firewall.reconcile();
     assertThat(host.rules).containsExactly("tcp 2377,7800 10.0.0.2", "udp 4789 10.0.0.2");
@@ -79,7 +79,7 @@ class HostFirewallTest {
 
     var restarted = new HostFirewall(host);
     restarted.managerPorts(2377, 7800, () -> true);
-    restarted.publish(List.of());
+    restarted.publish(List.of(), List.of());
     restarted.reconcile();
 
     assertThat(host.rules).hasSize(4);
@@ -104,7 +104,7 @@ class HostFirewallTest {
         TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "db", 5432, options, List.of(), 0)));
     inform();
 
-    firewall.publish(FirewallState.toOpen(table, List.of()));
+    firewall.publish(FirewallState.toOpen(table, List.of()), List.of());
     assertThat(firewall.state().faults(table, List.of()))
         .extracting(PortFault::kind)
         .containsExactly(PortFault.PENDING);
@@ -153,6 +153,35 @@ class HostFirewallTest {
         .isEqualTo(rule.startsWith("allow tcp 8080 0.0.0.0/0 any 0.0.0.0/0"));
     assertThat(FirewallState.NONE.served(table)).isEqualTo(table);
     assertThat(FirewallState.UNREAD.served(table)).isEqualTo(table);
+  }
+
+  @Test
+  void a_private_port_of_an_earlier_version_stays_closed() {
+    var options = new RouteOptions(false, false, false, List.of(), true, false);
+    var table =
+        TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "app", 9229, options, List.of(), 0)));
+
+    firewall.publish(FirewallState.toOpen(table, List.of()), FirewallState.privatePorts(table));
+    firewall.reconcile();
+
+    assertThat(host.rules).isEmpty();
+    assertThat(firewall.state().faults(table, List.of()))
+        .extracting(PortFault::kind)
+        .containsExactly(PortFault.DATABASE_CLOSED);
+  }
+
+  @Test
+  void a_private_port_that_skep_has_opened_stays_open_and_returns_after_a_fault() {
+    inform();
+    var upgraded = new HostFirewall(host);
+    upgraded.managerPorts(2377, 7800, () -> true);
+    upgraded.nodes(List.of("10.0.0.2"));
+
+    for (var ports : List.of(List.of(WEB), List.<PublishedPort>of(), List.of(WEB))) {
+      upgraded.publish(ports, List.of(WEB));
+      upgraded.reconcile();
+      assertThat(host.rules.contains("tcp 8080 any")).isEqualTo(!ports.isEmpty());
+    }
   }
 
   @Test

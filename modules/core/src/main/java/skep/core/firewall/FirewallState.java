@@ -16,7 +16,7 @@ import skep.model.PortConfig;
 /// @param isRead false until the first attempt to read it has ended
 /// @param rules empty: none is active, or it has not been read
 /// @param isManaged whether the operator lets skep change it
-/// @param handled the result of [#toOpen] when the firewall was last read and changed
+/// @param handled the ports that were to be open when the firewall was last read and changed
 /// @param error of the last attempt to read or change it; empty: none
 public record FirewallState(
     boolean isRead,
@@ -50,11 +50,20 @@ public record FirewallState(
     return List.copyOf(ports);
   }
 
-  /// Returns the ports that skep opens in a managed firewall: the [#listening] ports, without the
-  /// database ports that stay closed.
+  /// Returns the ports that skep may have open in a managed firewall: the [#listening] ports,
+  /// without the private ports that stay closed on all nodes.
   public static List<PublishedPort> toOpen(IngressTable table, List<PortFault> faults) {
     var routes = table.routes().stream().filter(route -> !route.options().isLeftClosed());
     return listening(table.withRoutes(routes.toList()), faults);
+  }
+
+  /// Returns the private ports of `table`. skep keeps its rule for such a port if [#toOpen] lists
+  /// the port, but opens none that was closed.
+  public static List<PublishedPort> privatePorts(IngressTable table) {
+    return table.routes().stream()
+        .filter(route -> route.options().isDatabase())
+        .map(PortRoute::published)
+        .toList();
   }
 
   /// Returns `table` as this node serves it. A confined port gets its requested addresses while the
@@ -115,7 +124,8 @@ public record FirewallState(
     }
     // skep may be about to delete its rule, or the operator may have added one a moment ago.
     boolean isLeftClosed = options.isLeftClosed();
-    if (isLeftClosed ? handled.contains(port) : fault.isPresent() && !handled.contains(port)) {
+    boolean isToOpen = fault.isPresent() && !options.isDatabase();
+    if (isLeftClosed ? handled.contains(port) : isToOpen && !handled.contains(port)) {
       var text = isManaged && !isLeftClosed ? "opening %s in %s" : "checking %s in %s";
       return Optional.of(
           new PortFault(port, PortFault.PENDING, text.formatted(port, rules.get().name())));

@@ -51,6 +51,13 @@ public sealed interface Ruleset permits Ufw, Firewalld {
     };
   }
 
+  /// Whether a rule of skep opens the port to anyone.
+  default boolean isOpenedBySkep(PublishedPort port) {
+    return rules().stream()
+        .anyMatch(
+            rule -> rule.isOwn() && rule.condition().isEmpty() && rule.covers(PortRange.of(port)));
+  }
+
   /// Whether the host's owner has neither opened, restricted nor denied the port.
   default boolean isLeftToSkep(PublishedPort port) {
     var owners = rules().stream().filter(rule -> !rule.isOwn()).toList();

@@ -26,6 +26,7 @@ import skep.model.ClusterSpec.IngressConfig;
 import skep.model.IpRange;
 import skep.model.Maintenance;
 import skep.model.Middleware;
+import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
@@ -402,21 +403,26 @@ public final class IngressRouter {
         service.id(),
         service.spec().name(),
         port.targetPort(),
-        options(service, port),
+        options(state, service, port),
         backends,
         port.protocol().equals("tcp") ? PlannedGaps.holdMillis(state, service, backends) : 0);
   }
 
-  private static RouteOptions options(Service service, PortConfig port) {
+  private static RouteOptions options(ClusterState state, Service service, PortConfig port) {
     var requested = port.ingress().orElse(IngressOptions.NONE);
     var reached = service.withSpec(service.reachedSpec());
     boolean isConfined = reached.confines(port);
+    var internal =
+        reached.spec().taskTemplate().networkIds().stream()
+            .filter(id ->
+                state.object(Network.KIND, id).filter(it -> it.spec().isInternal()).isPresent())
+            .toList();
     return new RouteOptions(
         requested.proxyProtocol().isPresent(),
         requested.clientAddress().isPresent(),
         requested.accelerate().isPresent(),
         reached.effective(port).hostIps(),
-        isConfined || PrivatePorts.isPrivate(reached.spec(), port, List.of()),
+        isConfined || PrivatePorts.isPrivate(reached.spec(), port, internal),
         reached.leavesClosed(port),
         isConfined ? port.hostIps() : List.of());
   }

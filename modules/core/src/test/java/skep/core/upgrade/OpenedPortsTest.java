@@ -22,6 +22,7 @@ import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.model.Feature;
+import skep.model.Network;
 import skep.model.PortConfig;
 import skep.model.PrivatePorts;
 import skep.model.Service;
@@ -111,6 +112,29 @@ class OpenedPortsTest {
       assertThat(opened()).containsExactly(9229);
       change(_ -> spec(POSTGRES, debugger, REDIS));
     }
+  }
+
+  @Test
+  void nodes_learn_that_an_earlier_debugger_or_internal_port_is_private() {
+    world.network("back", "10.0.1.0/24", false);
+    var network =
+        world.state().all(Network.KIND).values().stream()
+            .filter(it -> it.name().equals("back"))
+            .findAny()
+            .orElseThrow();
+    world.put(network.withSpec(network.spec().withIsInternal(true)));
+    var endpoint = new EndpointSpec("vip", List.of(PortConfig.of("tcp", 80, 8080, "ingress")));
+    world.service(World.in("back", "inner", 1).withEndpointSpec(endpoint));
+    world
+        .service(
+            spec(
+                PortConfig.of("tcp", 9229, 9229, "ingress"),
+                PortConfig.of("tcp", 80, 81, "ingress")))
+        .run();
+
+    assertThat(FirewallState.privatePorts(IngressRouter.table(world.state(), 1)))
+        .extracting(PublishedPort::port)
+        .containsExactlyInAnyOrder(8080, 9229);
   }
 
   @Test
