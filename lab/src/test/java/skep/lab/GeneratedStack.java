@@ -95,7 +95,8 @@ final class GeneratedStack {
     return names;
   }
 
-  /// The Compose file. Docker's differs from skep's in two settings:
+  /// The Compose file. Its services have the label `skep.scratch`, without which skep would refuse
+  /// to scale those that have a volume. Docker's file differs from skep's in two settings:
   ///
   /// - Docker's virtual addresses need IPVS in the kernel, so its services use `dnsrr`.
   /// - A stopping Engine does not wait until it has removed its tasks' containers. Docker later
@@ -112,6 +113,7 @@ final class GeneratedStack {
               command: [sh, -c, 'echo %1$s >/tmp/index.html; trap "exit 0" TERM; httpd -h /tmp; sleep 9999 & wait']
               deploy:
                 replicas: %3$d
+                labels: {skep.scratch: 'true'}
                 endpoint_mode: %4$s
                 update_config: {parallelism: 0, monitor: 1ms}
                 restart_policy: {condition: %5$s, delay: 1s}

@@ -48,6 +48,8 @@ record SqliteService(DataSwarm swarm) {
     var words = new ArrayList<>(List.of("service", "create", "-d", "--name=lite"));
     words.addAll(List.of("--restart-delay=100ms", "--stop-grace-period=2m"));
     words.addAll(List.of("--mount=src=first,dst=/first", "--mount=src=second,dst=/second"));
+    // Each host keeps its own notes, so that they do not move with the volumes.
+    words.add("--label=skep.scratch=true");
     words.add("--mount=type=bind,src=" + NOTES + ",dst=/notes");
     // The image has no SQLite, so it gets the host's.
     Stream.of("/usr", "/lib", "/lib64")

@@ -19,6 +19,7 @@ final class OrderOwnersTest {
         "skep.leaving",
         "skep.health-order",
         "skep.outlives-stop",
+        "skep.data-order",
         "skep.restart-order",
         "skep.replaced-image",
         "skep.wanted-name",

@@ -344,7 +344,12 @@ final class AssignedTask {
       stack = Optional.of(stackOf(assigned));
     }
     goesWithService |= assigned.rules().acceptsDeletedVolumes();
-    mounts = TaskMounts.of(assigned, node);
+    var sentMounts = TaskMounts.of(assigned, node);
+    if (!sentMounts.equals(mounts)) {
+      // The leader has added the volumes for which the task waits.
+      retryNow();
+    }
+    mounts = sentMounts;
     health.assigned(assigned, orders);
     hooks.assigned(assigned);
     // An order may follow a plain `docker` command sooner than the engine's event.

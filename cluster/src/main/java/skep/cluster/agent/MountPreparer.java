@@ -1,8 +1,10 @@
 package skep.cluster.agent;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Task;
 
 /// Provides the project files that a task mounts. No method blocks; futures complete on any thread.
@@ -19,6 +21,11 @@ public interface MountPreparer {
   ///   starts, which is after its predecessor has stopped.
   default CompletableFuture<Optional<String>> prepare(Task task, boolean isStarting) {
     return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /// Returns the bind mounts whose sources are directories on this node's own disks, or will be.
+  default CompletableFuture<List<Mount>> localDirectories(List<Mount> binds) {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   /// The task with this node's paths of its shipped files.

@@ -10,7 +10,10 @@ import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.overlay.Overlay;
+import skep.core.orchestrator.OrdersCodec;
 import skep.core.store.TaskReason;
+import skep.core.volumes.DataOrder;
+import skep.core.volumes.ReportedData;
 import skep.model.ComposeLabels;
 import skep.model.Task;
 import skep.model.TaskCause.CauseKind;
@@ -27,6 +30,7 @@ import skep.model.TaskCause.CauseKind;
 ///   volumes are usable, its mounted files are ready, no other tool runs the same service, and any
 ///   container whose network it shares is running. After a failed check, the task retries with
 ///   back-off.
+/// - Under a [DataOrder], a container is created only when all of its data has a named volume.
 /// - A container starts only when its [HostPorts] are free and guarded.
 /// - A container's log is saved before the container is removed, unless the node is leaving the
 ///   swarm.
@@ -39,6 +43,7 @@ final class OperationRunner {
   private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(2);
 
   private final EventLoop loop;
+  private final Engine engine;
   private final EngineCalls calls;
   private final VolumeTracker volumes;
   private final MountPreparer files;
@@ -76,6 +81,7 @@ final class OperationRunner {
       Consumer<AssignedTask> advance,
       ResultHandler resultHandler) {
     this.loop = loop;
+    this.engine = engine;
     this.calls =
         new EngineCalls(engine, overlay, files, task -> NetworkOwner.container(task, tasks));
     this.volumes = volumes;
@@ -151,6 +157,10 @@ final class OperationRunner {
                 ? prepareFiles(task, operation)
                 : CompletableFuture.completedFuture(problem))
         .thenCompose(problem ->
+            problem.isEmpty() && operation instanceof EngineOperation.Create(var created)
+                ? findDataWithoutVolume(created)
+                : CompletableFuture.completedFuture(problem))
+        .thenCompose(problem ->
             problem.isEmpty()
                 ? foreignGuard.check(task)
                 : CompletableFuture.completedFuture(problem))
@@ -203,6 +213,25 @@ final class OperationRunner {
             .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     return onLoop(prepared)
         .thenApply(problem -> problem.map(text -> TaskReason.of(CauseKind.DATA_PENDING, text)));
+  }
+
+  /// Carries out the task's [DataOrder]. The future completes on the event loop, with the reason to
+  /// wait if the container would write data that has no named volume yet.
+  private CompletableFuture<Optional<TaskReason>> findDataWithoutVolume(Task task) {
+    var order = OrdersCodec.read(task).data();
+    if (order.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    var container = task.spec().containerSpec();
+    var paths =
+        engine
+            .declaredVolumes(container.image())
+            .thenCombine(
+                files.localDirectories(order.get().binds(container)),
+                (declared, directories) -> DataOrder.paths(container, declared, directories));
+    return onLoop(paths)
+        .thenApply(
+            found -> found.isEmpty() ? Optional.empty() : Optional.of(ReportedData.reason(found)));
   }
 
   /// Returns whether the container may start after this operation. That includes the create

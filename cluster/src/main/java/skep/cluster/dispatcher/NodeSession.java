@@ -18,6 +18,7 @@ import skep.core.orchestrator.OrdersCodec;
 import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.ContainerOrder;
+import skep.model.ContainerSpec.Mount;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
 import skep.model.StoredFile.FileReference;
@@ -59,6 +60,7 @@ final class NodeSession {
       boolean isLeaving,
       Optional<RestartOrder> restart,
       String hostname,
+      List<Mount> mounts,
       SortedMap<String, String> composeLabels,
       List<PortConfig> maskedPorts) {
     static Sent of(Task task) {
@@ -70,6 +72,7 @@ final class NodeSession {
           orders.isLeaving(),
           orders.restart(),
           task.spec().containerSpec().hostname(),
+          task.spec().containerSpec().mounts(),
           task.rules().hasComposeLabels() ? task.serviceLabels() : Collections.emptySortedMap(),
           orders.maskedPorts(task));
     }

@@ -167,6 +167,11 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /// Returns the paths that an image declares as `VOLUME`; none if the image is absent.
+  default CompletableFuture<List<String>> declaredVolumes(String image) {
+    return CompletableFuture.completedFuture(List.of());
+  }
+
   /// Empty for an engine whose volumes have no files.
   default Optional<EngineData> data() {
     return Optional.empty();

@@ -244,7 +244,7 @@ public final class LeaderLoop implements Store.Listener {
     if (draft.batch().actions().stream()
         .anyMatch(action ->
             action instanceof StoreAction.Put(Service service)
-                && DataMounts.hasVolumes(service.spec().taskTemplate()))) {
+                && DataMounts.hasVolumes(service.taskSpec()))) {
       lists.values().forEach(new Observations(draft, now)::take);
     }
   }

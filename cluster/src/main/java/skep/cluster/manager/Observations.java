@@ -18,6 +18,7 @@ import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.NodeFaultKeeper;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
+import skep.core.volumes.ReportedData;
 import skep.core.volumes.VolumeReports;
 import skep.model.Limits;
 import skep.model.ModelJson;
@@ -99,7 +100,8 @@ final class Observations {
         .ifPresent(task -> {
           var next = ContainerOrders.reported(draft.state(), task, status);
           ReplacedImages.record(draft, task, next);
-          draft.put(next.withUpdatedAt(now));
+          draft.put(
+              ReportedData.record(draft, next, observed.status().cause(), now).withUpdatedAt(now));
           new NodeFaultKeeper(draft, now).reported(task, next);
         });
   }

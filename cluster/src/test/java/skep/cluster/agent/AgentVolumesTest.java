@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.engine.EngineContract;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.session.AgentMessage;
+import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.TaskOrders;
+import skep.core.volumes.DataOrder;
 import skep.core.volumes.RoundRules;
 import skep.model.ContainerSpec;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -84,6 +88,29 @@ class AgentVolumesTest extends AgentFixture {
 
   private Task.TaskStatus status(String id) {
     return Objects.requireNonNull(managers.statuses.get(id));
+  }
+
+  @Test
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
+  void no_container_is_created_until_the_leader_has_given_the_image_its_volumes() {
+    rules.put("declaredVolumes", _ -> CompletableFuture.completedFuture(List.of("/var/db")));
+    var orders = TaskOrders.NONE.withData(Optional.of(DataOrder.VOLUMES));
+    var task = OrdersCodec.write(EngineContract.task("t", ContainerSpec.ofImage("pg")), orders);
+
+    assign(task);
+    world.runFor(Duration.ofMinutes(1));
+
+    assertThat(status("t").state()).isEqualTo(TaskState.PREPARING);
+    assertThat(status("t").cause().subjects()).containsExactly("/var/db");
+    assertThat(engine.containers().join()).isEmpty();
+
+    var mount = task("t").spec().containerSpec().mounts().getFirst().withTarget("/var/db");
+    claim(HomeState.NEW);
+    assign(
+        task.withSpec(
+            task.spec().withContainerSpec(task.spec().containerSpec().withMounts(List.of(mount)))));
+
+    assertThat(status("t").state()).isEqualTo(TaskState.RUNNING);
   }
 
   @ParameterizedTest

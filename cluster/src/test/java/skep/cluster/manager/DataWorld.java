@@ -39,6 +39,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
+import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
@@ -89,6 +90,13 @@ final class DataWorld {
     var template = spec.taskTemplate();
     return spec.withTaskTemplate(
         template.withPlacement(template.placement().withConstraints(List.of(constraint))));
+  }
+
+  /// The spec with Swarm's data rules, under which its volumes do not prevent scaling.
+  static ServiceSpec likeSwarm(ServiceSpec spec) {
+    var labels = new TreeMap<>(spec.labels());
+    labels.put(Volume.SCRATCH_LABEL, "true");
+    return spec.withLabels(labels);
   }
 
   static VolumeCopy marked(String id, long generation) {

@@ -231,7 +231,7 @@ class ProjectPlacementTest {
   void a_volume_with_data_on_several_nodes_stays_there_until_one_is_chosen() {
     var web = spec("web", 3, "media");
     swarm.deploy(spec("web", 1, "media"));
-    swarm.deploy(web);
+    swarm.deploy(DataWorld.likeSwarm(web));
     var before = liveIds();
     assertThat(up(web)).contains("volume media has separate data on n1, n2, n3");
     assertThat(liveIds()).isEqualTo(before);

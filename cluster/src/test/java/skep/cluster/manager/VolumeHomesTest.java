@@ -219,7 +219,7 @@ class VolumeHomesTest {
   @Test
   void scaling_down_keeps_the_task_at_the_home() {
     runOnN2(DB);
-    swarm.deploy(spec("db", 2, "data"));
+    swarm.deploy(DataWorld.likeSwarm(spec("db", 2, "data")));
     swarm.set("n2", Availability.DRAIN);
     swarm.set("n2", Availability.ACTIVE);
     swarm.deploy(spec("db", 3, "data"));
@@ -232,7 +232,7 @@ class VolumeHomesTest {
   @Test
   void the_last_replica_goes_back_to_the_home() {
     runOnN2(DB);
-    swarm.deploy(spec("db", 2, "data"));
+    swarm.deploy(DataWorld.likeSwarm(spec("db", 2, "data")));
     swarm.set("n2", Availability.DRAIN);
     swarm.set("n2", Availability.ACTIVE);
     swarm.deploy(DB);

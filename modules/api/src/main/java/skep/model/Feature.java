@@ -25,6 +25,9 @@ public record Feature(String name, int level) {
   /// A secret or config has a [DataRotation].
   public static final Feature ROTATIONS = new Feature("keeping data that a command has set", LEVEL);
 
+  /// A service has [ImplicitVolumes].
+  public static final Feature KEPT_DATA = new Feature("keeping data without a named volume", LEVEL);
+
   /// The swarm records its [TunnelUse].
   public static final Feature TUNNEL = new Feature("encryption between the nodes", LEVEL);
 

@@ -38,6 +38,8 @@ import skep.model.TaskSpec.RestartPolicy;
 ///   skep has deployed, and that therefore stay open in firewalls; if absent, all exposed ports are
 ///   opened (skep's field)
 /// @param confinement absent: ports and routers are as open as the spec asks (skep's field)
+/// @param keptData present if the service was created with at most one replica, and not by `skep
+///   up` or an earlier version of skep; see [#keepsData] (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -59,7 +61,8 @@ public record Service(
     @Json.Property("SkepConfinedAuthServers") List<String> confinedAuthServers,
     @Json.Property("SkepReplacedImages") SortedMap<String, String> replacedImages,
     @Json.Property("SkepOpenedDatabasePorts") Optional<List<String>> openedDatabasePorts,
-    @Json.Property("SkepConfinement") Optional<Confinement> confinement)
+    @Json.Property("SkepConfinement") Optional<Confinement> confinement,
+    @Json.Property("SkepKeptData") Optional<ImplicitVolumes> keptData)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -91,6 +94,7 @@ public record Service(
     replacedImages = Fields.map(replacedImages);
     openedDatabasePorts = Fields.option(openedDatabasePorts).map(List::copyOf);
     confinement = Fields.option(confinement);
+    keptData = Fields.option(keptData);
   }
 
   /// A new service, before any reconciler has seen it.
@@ -127,7 +131,8 @@ public record Service(
   /// Compose. A scheduled job retries only with a limit of attempts: endless retries would block
   /// its later runs.
   public TaskSpec taskSpec() {
-    var template = spec.taskTemplate();
+    var template =
+        keptData.isEmpty() ? spec.taskTemplate() : mountedData().appliedTo(spec.taskTemplate());
     var policy = template.restartPolicy();
     if (schedule().isPresent() && policy.maxAttempts() <= 0) {
       return template.withRestartPolicy(
@@ -139,6 +144,20 @@ public record Service(
             new RestartPolicy(
                 RestartCondition.ON_FAILURE, policy.delay(), policy.maxAttempts(), policy.window()))
         : template;
+  }
+
+  /// Whether skep gives a volume to the data for which the spec names none, as `skep up` does.
+  public boolean keepsData() {
+    return keptData.isPresent()
+        && !rules().usesProjectFiles()
+        && !"true".equalsIgnoreCase(labels().get(Volume.SCRATCH_LABEL));
+  }
+
+  /// A service that gets the label `skep.scratch` later has its bind mounts back. It still mounts
+  /// the other volumes, because it would otherwise start without their data.
+  private ImplicitVolumes mountedData() {
+    var kept = keptData.filter(_ -> !rules().usesProjectFiles()).orElse(ImplicitVolumes.NONE);
+    return keepsData() ? kept : kept.withoutDirectories();
   }
 
   /// Whether `port`, as the spec asks for it, listens on the loopback address instead.
@@ -173,7 +192,10 @@ public record Service(
 
   @Override
   public Feature feature() {
-    return confinement.isPresent() ? Feature.CONFINEMENT : Feature.NONE;
+    if (confinement.isPresent()) {
+      return Feature.CONFINEMENT;
+    }
+    return keptData.isPresent() ? Feature.KEPT_DATA : Feature.NONE;
   }
 
   /// The id of the image that new containers of `template` get in place of the deployed one.
@@ -255,7 +277,10 @@ public record Service(
     if (spec.mode().isJob()) {
       return true;
     }
-    var template = taskSpec();
+    // A volume that was added for a later task does not make this one outdated.
+    var template =
+        (keptData.isEmpty() ? this : withKeptData(keptData.map(kept -> kept.usedBy(task))))
+            .taskSpec();
     if (!comparable(asRun(task), template).isEquivalent(comparable(template, template))
         || !containerPorts(task.endpoint()).equals(containerPorts(taskEndpoint()))) {
       return true;

@@ -50,6 +50,8 @@ public record TaskCause(
     NO_NODE,
     /// Waits for its volumes or files. The wait ends by itself.
     DATA_PENDING,
+    /// Waits until the leader has given a volume to each path of the container in the subjects.
+    DATA_WITHOUT_VOLUME,
     /// Cannot use the volumes in the subjects until somebody acts.
     VOLUME_BLOCKED,
     /// Stays on a node that is Down, or that has not yet had the time to report since. The subject,

@@ -12,6 +12,7 @@ import skep.model.ClusterInfo;
 import skep.model.StandbyPolicy;
 import skep.model.Volume;
 import skep.spec.BackupOptions;
+import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 
 /// Turns the project's backup settings into labels of its services and volumes.
@@ -193,7 +194,7 @@ record BackupRules(ComposeProject project) {
     var parts = text.split(":", 2);
     if (parts.length == 2 && project.complete().fields("services").containsKey(parts[0])) {
       var service = StackSpecs.serviceName(project.location().name(), parts[0]);
-      return UpRules.anonymousVolume(service, parts[1]);
+      return DataMounts.anonymousVolume(service, parts[1]);
     }
     var kinds = "a key under volumes, a path such as ./cache, or SERVICE:/PATH";
     fault(item, key, "'%s' is not %s".formatted(text, kinds));

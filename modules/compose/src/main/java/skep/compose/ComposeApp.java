@@ -51,13 +51,6 @@ public record ComposeApp(
         directory, files, specs, changed, omitted, mounts, variables, inputs, addresses);
   }
 
-  /// The name of the volume that keeps the data of one replica at `target`.
-  ///
-  /// @param service its name in the swarm
-  public static String anonymousVolume(String service, String target) {
-    return UpRules.anonymousVolume(service, target);
-  }
-
   /// @param withDependencies false: only the services that the options name, if they name any
   /// @throws ComposeException with everything that is wrong
   public static ComposeApp read(ProjectOptions options, boolean withDependencies)

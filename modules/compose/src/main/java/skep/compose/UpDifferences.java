@@ -1,9 +1,12 @@
 package skep.compose;
 
+import java.util.List;
 import skep.model.CanaryRule;
+import skep.model.Volume;
 import skep.spec.ProjectBackup;
 import skep.spec.template.TaskTemplate;
 import skep.spec.template.Template.TemplateException;
+import skep.text.Value;
 
 /// Tells users of `stack deploy` where `skep up` would read their file differently. Differences in
 /// `env_file`, `build`, `restart` and route labels are reported where those keys are read.
@@ -25,7 +28,9 @@ final class UpDifferences {
               .ifPresent(canary ->
                   faults.warn(
                       canary.place(), path + "." + CanaryRule.KEY, "has no effect: use `skep up`"));
-          service.items("volumes").forEach(mount -> mount(path + ".volumes", mount, faults));
+          if (!keepsData(service)) {
+            service.items("volumes").forEach(mount -> mount(path + ".volumes", mount, faults));
+          }
           service
               .fields("depends_on")
               .forEach((other, use) ->
@@ -39,6 +44,14 @@ final class UpDifferences {
               .fields("environment")
               .forEach((key, value) -> template(path + ".environment." + key, value, faults));
         });
+  }
+
+  /// Whether the leader gives the service's anonymous volumes a name when it creates the service.
+  private static boolean keepsData(ComposeNode service) {
+    var deploy = service.get("deploy").map(ComposeNode::toValue).orElse(Value.nothing());
+    return List.of("", "replicated").contains(deploy.get("mode").text())
+        && List.of("", "0", "1").contains(deploy.get("replicas").text())
+        && !deploy.get("labels").get(Volume.SCRATCH_LABEL).text().equalsIgnoreCase("true");
   }
 
   private static void mount(String path, ComposeNode mount, ComposeFaults faults) {

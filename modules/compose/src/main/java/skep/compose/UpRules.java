@@ -1,6 +1,5 @@
 package skep.compose;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.compose.ComposeProject.eachService;
 
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32;
 import skep.compose.ComposeMounts.VolumesFrom;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
@@ -25,6 +23,7 @@ import skep.compose.ComposeNode.Sequence;
 import skep.model.ClusterInfo;
 import skep.model.ComposeLabels;
 import skep.model.RouteLabels;
+import skep.spec.DataMounts;
 import skep.spec.ErrorThreshold;
 import skep.spec.StartTimeout;
 
@@ -145,7 +144,7 @@ final class UpRules {
       }
       boolean isVolume = !mount.has("type") || mount.text("type").equals("volume");
       if (isVolume && mount.text("source").isEmpty() && mount instanceof Mapping anonymous) {
-        var key = anonymousVolume(name.replace('.', '-'), mount.text("target"));
+        var key = DataMounts.anonymousVolume(name.replace('.', '-'), mount.text("target"));
         volumes.put(key, new Mapping(new LinkedHashMap<>(), mount.place()));
         mounts.add(anonymous.with("source", ComposeNode.text(key, mount.place())));
       } else {
@@ -153,15 +152,6 @@ final class UpRules {
       }
     }
     return withMounts(service, mounts);
-  }
-
-  /// `db-data-1a2b3c4d.{{.Task.Slot}}` for `/var/lib/data`. Existing data is found by this name.
-  static String anonymousVolume(String service, String target) {
-    var path = ComposePaths.resolve("/", "./" + target);
-    var sum = new CRC32();
-    sum.update(path.getBytes(UTF_8));
-    var last = path.substring(path.lastIndexOf('/') + 1).replaceAll("[^a-zA-Z0-9_.-]", "");
-    return "%s-%s-%08x.{{.Task.Slot}}".formatted(service, last, sum.getValue());
   }
 
   private Mapping withVolumesFrom(

@@ -30,7 +30,7 @@ final class VolumeLabels {
                   check(
                       "services." + name + ".deploy",
                       deploy,
-                      List.of(Volume.WRITERS_LABEL),
+                      List.of(Volume.WRITERS_LABEL, Volume.SCRATCH_LABEL),
                       faults));
         });
     file.fields("volumes")

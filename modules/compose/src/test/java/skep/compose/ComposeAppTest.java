@@ -25,6 +25,7 @@ import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.RolloutLabels;
 import skep.model.Task;
+import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.spec.template.TaskTemplate;
 import skep.text.JsonText;
@@ -316,9 +317,11 @@ class ComposeAppTest {
 
     assertThat(mounts(up(text).specs(), "db"))
         .containsExactly("myshop_db-data-7dd32b40.{{.Task.Slot}} /var/lib/data");
-    assertThat(ComposeApp.anonymousVolume("myshop_db", "/var/lib/data/"))
+    assertThat(DataMounts.anonymousVolume("myshop_db", "/var/lib/data/"))
         .isEqualTo("myshop_db-data-7dd32b40.{{.Task.Slot}}");
-    assertThat(deploy(text).warnings().toString()).contains("ends with each task", "skep up");
+    assertThat(deploy(text).warnings()).isEmpty();
+    assertThat(deploy(text.replace("x,", "x, deploy: {replicas: 2},")).warnings().toString())
+        .contains("ends with each task", "skep up");
   }
 
   @Test
@@ -597,7 +600,7 @@ class ComposeAppTest {
         .isEqualTo(Map.of("repo", "/mnt/b", "password-secret", "myshop_pw"));
     assertThat(settings.excluded())
         .containsExactly(
-            "myshop_cache", "./logs", ComposeApp.anonymousVolume("myshop_web", "/tmp"));
+            "myshop_cache", "./logs", DataMounts.anonymousVolume("myshop_web", "/tmp"));
     assertThat(at(up(text).specs(), "web", "TaskTemplate"))
         .isEqualTo(at(up(plain).specs(), "web", "TaskTemplate"));
     assertThat(deploy(text).warnings().toString()).contains("x-skep-backup", "use `skep up`");

@@ -235,6 +235,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       volume.created-by image.digests image.pull-error marker marker.volume marker.created-by marker.rounds
       marker.created-at health-order outlives-stop handover.probe-for handover.awaited-ports
       handover.early-check-ports connection-ports restart-order replaced-image rebooting reboot-due removing
+      data-order
       """;
 
   private static final String SKEP_LABEL = "Labels.skep.";

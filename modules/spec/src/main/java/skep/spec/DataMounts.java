@@ -1,19 +1,19 @@
 package skep.spec;
 
-import java.time.Instant;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.model.ClusterObject.Version;
+import java.util.zip.CRC32;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
+import skep.model.ImplicitVolumes;
 import skep.model.NodeDescription;
 import skep.model.Service;
 import skep.model.ServiceMode;
-import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
@@ -209,6 +209,16 @@ public final class DataMounts {
     return texts;
   }
 
+  /// Returns the name of the volume that keeps one replica's data at `target`, such as
+  /// `db-data-1a2b3c4d.{{.Task.Slot}}` for `/var/lib/data`. Existing data is found by this name.
+  public static String anonymousVolume(String service, String target) {
+    var path = ImplicitVolumes.normalized(target);
+    var sum = new CRC32();
+    sum.update(path.getBytes(StandardCharsets.UTF_8));
+    var last = path.substring(path.lastIndexOf('/') + 1).replaceAll("[^a-zA-Z0-9_.-]", "");
+    return "%s-%s-%08x.%s".formatted(service, last, sum.getValue(), SLOT);
+  }
+
   public static boolean isNamedVolume(Mount mount) {
     return (mount.type().isEmpty() || mount.type().equalsIgnoreCase("volume"))
         && !mount.source().isEmpty();
@@ -268,9 +278,9 @@ public final class DataMounts {
 
   /// Whether a task must stop before its replacement starts, whatever the update order, because
   /// both would write a volume that normally has one writer.
-  public static boolean isSingleWriter(ServiceSpec spec) {
-    return !allowsManyWriters(spec.labels())
-        && volumes(Service.created("service", Instant.EPOCH, spec, Version.NONE), 1).stream()
+  public static boolean isSingleWriter(Service service) {
+    return !allowsManyWriters(service.labels())
+        && volumes(service, 1).stream()
             .anyMatch(use ->
                 use.isWritable() && use.scope() != Scope.NODE && use.storage() != Storage.SCRATCH);
   }

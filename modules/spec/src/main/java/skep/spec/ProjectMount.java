@@ -1,6 +1,7 @@
 package skep.spec;
 
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.model.ContainerSpec.Mount;
@@ -92,6 +93,16 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
 
   public static boolean isTreeId(String text) {
     return TREE_ID.matcher(text).matches();
+  }
+
+  /// Returns the local driver's options for a volume that binds a host directory. Without `rslave`,
+  /// unmounting the volume would unmount the disks below the directory too.
+  public static SortedMap<String, String> driverOptions(String path) {
+    var options = new TreeMap<String, String>();
+    options.put("type", "none");
+    options.put("o", "rbind,rslave");
+    options.put("device", path);
+    return options;
   }
 
   public boolean isHostDirectory() {

@@ -15,7 +15,6 @@ import skep.common.ServicesApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
-import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
 import skep.core.orchestrator.ContainerNames;
@@ -34,6 +33,7 @@ import skep.shell.flags.Environment;
 import skep.shell.project.OneOffs;
 import skep.shell.service.ServiceExec;
 import skep.shell.service.ServiceRun;
+import skep.spec.DataMounts;
 import skep.spec.PortSpec;
 import skep.spec.ServiceParts;
 import skep.text.Value;
@@ -187,7 +187,7 @@ final class OneOffSpec {
                     mount
                             .get("Source")
                             .text()
-                            .equals(ComposeApp.anonymousVolume(name, mount.get("Target").text()))
+                            .equals(DataMounts.anonymousVolume(name, mount.get("Target").text()))
                         ? mount
                             .with("Source", Value.nothing())
                             .with("VolumeOptions", Value.nothing())

@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.commons.io.IOUtils;
-import skep.compose.ComposeApp;
 import skep.model.BackupResult;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ServiceSpec;
+import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.spec.ProjectMount;
 import skep.text.GoDuration;
@@ -126,7 +126,7 @@ record MisfitAdvice(BackupResult failed, List<ServiceSpec> services) {
 
   /// The volume as `x-skep-backup` names it.
   private static String key(ServiceSpec service, String name, Mount mount) {
-    if (mount.source().equals(ComposeApp.anonymousVolume(service.name(), mount.target()))) {
+    if (mount.source().equals(DataMounts.anonymousVolume(service.name(), mount.target()))) {
       return name + ":" + mount.target();
     }
     return ProjectMount.of(mount)

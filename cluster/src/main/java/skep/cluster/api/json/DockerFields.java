@@ -534,9 +534,10 @@ final class DockerFields {
           field("Endpoint", ENDPOINT).always(),
           field("UpdateStatus", UPDATE_STATUS).ifGiven(),
           field("ServiceStatus", SERVICE_STATUS).ifGiven(),
-          // skep's own fields are otherwise omitted when they are empty, but this one then still
-          // counts.
+          // skep's own fields are otherwise omitted when they are empty, but these then still
+          // count.
           field("SkepConfinement", ANY).ifGiven(),
+          field("SkepKeptData", ANY).ifGiven(),
           field(
                   "JobStatus",
                   struct(

@@ -65,7 +65,7 @@ public final class AffectedVolumes {
     var ofDirectories =
         serviceIds.stream()
             .flatMap(id -> after.service(id).stream())
-            .flatMap(service -> service.spec().taskTemplate().containerSpec().mounts().stream())
+            .flatMap(service -> service.taskSpec().containerSpec().mounts().stream())
             .filter(mount -> ProjectMount.of(mount).isPresent())
             .map(mount -> mount.source())
             .toList();

@@ -165,7 +165,7 @@ public final class VolumeView {
   private static VolumeSpec spec(Volume volume, List<Service> services) {
     var specs = new ArrayList<>(List.of(volume.spec()));
     services.stream()
-        .flatMap(service -> service.spec().taskTemplate().containerSpec().mounts().stream())
+        .flatMap(service -> service.taskSpec().containerSpec().mounts().stream())
         .filter(mount -> mount.source().equals(volume.name()))
         .map(DataMounts::spec)
         .forEach(specs::add);

@@ -120,7 +120,7 @@ public final class DataWarnings {
           && task.isLive()
           && task.containerState() == TaskState.RUNNING
           && own.image().equals(container.image())
-          && task.spec().hasMountsOf(service.spec().taskTemplate())) {
+          && task.spec().hasMountsOf(service.taskSpec())) {
         var request = NodeRequests.get("/local/image-volumes", new TreeMap<>());
         return NodeRequests.list(
                 manager, node.get().id(), request, ImageVolumes.class, NODE_TIMEOUT)

@@ -3,6 +3,7 @@ package skep.cluster.data.files;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,6 +224,26 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
         .whenComplete((_, _) -> running.remove(key, work))
         .copy()
         .completeOnTimeout(Optional.of(work.progress()), PREPARE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public CompletableFuture<List<Mount>> localDirectories(List<Mount> binds) {
+    return engine.isEmpty() || binds.isEmpty()
+        ? completedFuture(List.of())
+        : CompletableFuture.supplyAsync(
+            () -> binds.stream().filter(bind -> isLocalDirectory(engine.get(), bind)).toList(),
+            threads);
+  }
+
+  private static boolean isLocalDirectory(EngineMounts mounts, Mount bind) {
+    try {
+      var found = mounts.inspect(bind.source());
+      boolean isCreated = !found.exists() && bind.bindOptions().get("CreateMountpoint").isTrue();
+      return (found.isDirectory() || isCreated) && !found.isShared();
+    } catch (UncheckedIOException _) {
+      // A file server may refuse root, while the container's user has access.
+      return false;
+    }
   }
 
   /// Templates, sockets and system paths are left to the engine, which may replace them.

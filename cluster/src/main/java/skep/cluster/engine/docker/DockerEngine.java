@@ -499,6 +499,11 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<List<String>> declaredVolumes(String image) {
+    return async(() -> mounts.declaredVolumes(image).orElse(List.of()));
+  }
+
+  @Override
   public Optional<EngineData> data() {
     return Optional.of(new DockerData(client, volumes, health, streams.freezes()));
   }

@@ -98,6 +98,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.address", RESERVED, SetBy.USERS),
           new KnownLabel("skep.leaving", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.outlives-stop", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.data-order", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.replaced-image", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.restart-order", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.allow-route-overlap", RESERVED, SetBy.USERS),

@@ -117,6 +117,12 @@ record MountNeeds(Holdings held, ServiceSpec spec) {
       }
     }
     volumes().forEach(name -> volume(held, name).ifPresent(needs::add));
+    if (!spec.rules().usesProjectFiles() && !spec.mode().isJob()) {
+      // The leader may later mount these volumes without a request.
+      held.owners
+          .reachableByImage(spec.name())
+          .forEach(name -> volume(held, name).ifPresent(needs::add));
+    }
     return needs;
   }
 

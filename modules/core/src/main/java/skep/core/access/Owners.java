@@ -20,6 +20,7 @@ import skep.core.store.StoreAction;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
+import skep.model.ImplicitVolumes;
 import skep.model.NodeVolumes;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
@@ -57,7 +58,7 @@ public final class Owners {
     state.all(NodeVolumes.KIND).values().forEach(list -> stored.addAll(list.copies().keySet()));
     for (var service : state.services().values()) {
       Trials.of(state, service).specsInUse().stream()
-          .flatMap(Owners::sources)
+          .flatMap(spec -> sources(withKeptData(service, spec)))
           .distinct()
           .forEach(source -> mounted.add(new Mounted(service, source, pattern(source))));
     }
@@ -89,6 +90,12 @@ public final class Owners {
   /// An image's name without tag and digest.
   public static String repository(String image) {
     return ImageName.repository(ImageName.complete(image));
+  }
+
+  /// The volumes that skep keeps for a service belong to its stack, like those that it names.
+  private static ServiceSpec withKeptData(Service service, ServiceSpec spec) {
+    var kept = service.keptData().orElse(ImplicitVolumes.NONE).withoutDirectories();
+    return spec.withTaskTemplate(kept.appliedTo(spec.taskTemplate()));
   }
 
   static Stream<String> sources(ServiceSpec spec) {
@@ -125,6 +132,13 @@ public final class Owners {
           .forEach(names::add);
     }
     return names;
+  }
+
+  /// Returns the known volumes that a service of this name could get through a `VOLUME` of its
+  /// image, see [DataMounts#anonymousVolume].
+  Stream<String> reachableByImage(String service) {
+    return stored.subSet(service + "-", service + ".").stream()
+        .filter(name -> name.matches(".*-[0-9a-f]{8}\\.\\d+"));
   }
 
   List<Service> users(String volume) {
@@ -189,9 +203,15 @@ public final class Owners {
 
   private List<Volume> changed(String serviceId, ClusterState after, String user, Instant now) {
     var records = new TreeMap<String, Volume>();
-    for (var old : state.service(serviceId).stream().flatMap(Revisions::ownSpecs).toList()) {
+    var specs =
+        state.service(serviceId).stream()
+            .flatMap(it -> Revisions.ownSpecs(it).map(spec -> withKeptData(it, spec)));
+    for (var old : specs.toList()) {
       var stack = stackOf(old);
-      var left = after.service(serviceId).stream().flatMap(it -> sources(it.spec())).toList();
+      var left =
+          after.service(serviceId).stream()
+              .flatMap(it -> sources(withKeptData(it, it.spec())))
+              .toList();
       sources(old)
           .filter(source -> !left.contains(source))
           .flatMap(source -> volumes(source).stream())

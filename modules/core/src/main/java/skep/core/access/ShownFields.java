@@ -131,7 +131,7 @@ public final class ShownFields {
           """
           Spec{ %1$s } PreviousSpec{ %1$s } SpecVersion SkepReleased SkepSchedule SkepAddressesSince
           SkepHold{ Serving{ %1$s } Released Since StackRevision Awaited } SkepReplacedImages
-          SkepConfinement
+          SkepConfinement SkepKeptData
           """
               .formatted(OWN_SERVICE_SPEC));
 

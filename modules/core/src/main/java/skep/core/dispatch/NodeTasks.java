@@ -23,6 +23,7 @@ import skep.core.routing.SourceAddresses;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.TaskHostnames;
+import skep.core.volumes.DataOrder;
 import skep.core.volumes.NodeOrders;
 import skep.model.Node;
 import skep.model.Service;
@@ -75,7 +76,8 @@ public final class NodeTasks {
         AwaitedPorts.beforeConnections(state, service, task),
         EarlyChecks.of(state, service, task),
         state.task(task.id()).flatMap(stored -> RestartOrder.of(state, service, stored)),
-        service.replacedImage(task.spec()));
+        service.replacedImage(task.spec()),
+        DataOrder.of(service));
   }
 
   private Optional<String> probeFor(Service service, Task task) {

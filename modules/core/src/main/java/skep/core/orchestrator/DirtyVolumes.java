@@ -58,10 +58,10 @@ final class DirtyVolumes {
           new VolumeFacts(before).mounts(service).forEach(user -> volumes.add(user.volume()));
         }
         concernsWaiting |=
-            DataMounts.hasVolumes(service.spec().taskTemplate())
+            DataMounts.hasVolumes(service.taskSpec())
                 || before
                     .service(service.id())
-                    .filter(old -> DataMounts.hasVolumes(old.spec().taskTemplate()))
+                    .filter(old -> DataMounts.hasVolumes(old.taskSpec()))
                     .isPresent();
       }
       case Task task when task.state().isTerminal() && DataMounts.hasVolumes(task.spec()) ->
@@ -73,7 +73,7 @@ final class DirtyVolumes {
 
   /// The service may have dropped the mount that asked for a standby copy.
   private void addStandbys(Service old) {
-    if (DataMounts.hasVolumes(old.spec().taskTemplate())) {
+    if (DataMounts.hasVolumes(old.taskSpec())) {
       after.all(Standby.KIND).values().forEach(this::add);
     }
   }
@@ -132,7 +132,7 @@ final class DirtyVolumes {
     if (concernsAll) {
       volumes.addAll(after.all(Volume.KIND).keySet());
       after.services().values().stream()
-          .filter(service -> !service.spec().taskTemplate().containerSpec().mounts().isEmpty())
+          .filter(service -> !service.taskSpec().containerSpec().mounts().isEmpty())
           .forEach(service -> services.add(service.id()));
     }
     var facts = new VolumeFacts(after);

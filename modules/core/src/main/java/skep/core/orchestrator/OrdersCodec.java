@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.core.images.ReplacedImages;
 import skep.core.orchestrator.TaskOrders.OriginFiles;
+import skep.core.volumes.DataOrder;
 import skep.model.Task;
 
 /// The codec of [TaskOrders]. They travel among a task's service labels, where a node ignores those
@@ -27,6 +28,7 @@ public final class OrdersCodec {
   private static final String EARLY = "skep.handover.early-check-ports";
   private static final String RESTART = "skep.restart-order";
   private static final String IMAGE = "skep.replaced-image";
+  private static final String DATA = "skep.data-order";
 
   private OrdersCodec() {}
 
@@ -49,7 +51,8 @@ public final class OrdersCodec {
         list(labels.get(CONNECTION)).map(AwaitedPorts::new).orElse(AwaitedPorts.NONE),
         list(labels.get(EARLY)).map(AwaitedPorts::new),
         list(labels.get(RESTART)).flatMap(OrdersCodec::restartOrder),
-        Optional.ofNullable(labels.get(IMAGE)).filter(ReplacedImages::isId));
+        Optional.ofNullable(labels.get(IMAGE)).filter(ReplacedImages::isId),
+        Stream.of(DataOrder.values()).filter(it -> it.name().equals(labels.get(DATA))).findFirst());
   }
 
   /// The attempts are seconds since the epoch. Any other text is a service's own label.
@@ -74,6 +77,7 @@ public final class OrdersCodec {
     set(labels, OUTLIVES_STOP, flag(orders.outlivesStop()));
     set(labels, NAME, orders.containerName());
     set(labels, IMAGE, orders.imageId());
+    set(labels, DATA, orders.data().map(DataOrder::name));
     set(
         labels,
         CONNECTION,

@@ -224,8 +224,8 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
 
   /// Whether `old` has the template's volumes already, and shares none with other slots.
   private boolean keepsOwnVolumes(Task old) {
-    var mounts = service.spec().taskTemplate().containerSpec().mounts();
-    return service.spec().taskTemplate().hasMountsOf(old.spec())
+    var mounts = service.taskSpec().containerSpec().mounts();
+    return service.taskSpec().hasMountsOf(old.spec())
         && (old.slot() == 0
             || mounts.stream()
                 .filter(DataMounts::isNamedVolume)

@@ -51,8 +51,7 @@ public final class StandbyReconciler implements Reconciler {
             || inputs.dirty().services().stream()
                 .map(inputs.state()::service)
                 .anyMatch(service ->
-                    service.isEmpty()
-                        || DataMounts.hasVolumes(service.get().spec().taskTemplate()));
+                    service.isEmpty() || DataMounts.hasVolumes(service.get().taskSpec()));
     return isConcerned ? new StandbyRun(inputs).plan() : Plan.NOTHING;
   }
 

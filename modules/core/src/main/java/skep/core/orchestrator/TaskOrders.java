@@ -3,6 +3,7 @@ package skep.core.orchestrator;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
+import skep.core.volumes.DataOrder;
 import skep.model.PortConfig;
 import skep.model.Task;
 
@@ -23,6 +24,7 @@ import skep.model.Task;
 /// @param earlyCheckPorts present if the starting task gets [EarlyChecks], once it listens there
 /// @param restart present if the node may restart the task's container while it has no leader
 /// @param imageId of the image for a new container, if an updater has replaced that of the spec
+/// @param data what the node must report before it creates the container
 @RecordBuilder
 public record TaskOrders(
     boolean isLeaving,
@@ -36,7 +38,8 @@ public record TaskOrders(
     AwaitedPorts connectionPorts,
     Optional<AwaitedPorts> earlyCheckPorts,
     Optional<RestartOrder> restart,
-    Optional<String> imageId)
+    Optional<String> imageId,
+    Optional<DataOrder> data)
     implements TaskOrdersBuilder.With {
   public static final TaskOrders NONE =
       TaskOrdersBuilder.builder()

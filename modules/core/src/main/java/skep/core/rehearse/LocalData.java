@@ -41,7 +41,7 @@ record LocalData(
                 facts.homes(user.volume()).stream()
                     .noneMatch(home -> home.nodeId().equals(node.id())))
             .forEach(user -> perNode.add(new LostData(user.volume(), node.name(), service.name())));
-        DataMounts.writableBinds(service.spec().taskTemplate().containerSpec())
+        DataMounts.writableBinds(service.taskSpec().containerSpec())
             .forEach(path -> binds.add(new LostData(path, node.name(), service.name())));
       }
       all.put(node.id(), new LocalData(node, homes(facts, node), perNode, binds));

@@ -62,6 +62,7 @@ final class PlacementFacts {
           DevicePaths.LACKING_LABEL,
           SoftMemoryLimit.LABEL,
           Volume.WRITERS_LABEL,
+          Volume.SCRATCH_LABEL,
           JobSchedule.LABEL,
           JobSchedule.ZONE_LABEL);
   private static final List<String> VOLUME_LABELS =

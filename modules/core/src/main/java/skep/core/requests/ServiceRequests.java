@@ -27,6 +27,8 @@ import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.ContainerOrder.ContainerAction;
+import skep.model.Feature;
+import skep.model.ImplicitVolumes;
 import skep.model.Network;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
@@ -74,7 +76,8 @@ final class ServiceRequests {
               .formatted(given.name()));
     }
     var id = ids.get();
-    var service = Service.created(id, now, given, draft.nextVersion());
+    var service =
+        Service.created(id, now, given, draft.nextVersion()).withKeptData(keptData(given));
     PortRules.check(draft.state(), service);
     InPlaceNetworkRules.check(draft.state(), service);
     RouteRules.check(draft.state(), service);
@@ -84,6 +87,18 @@ final class ServiceRequests {
     new ImageRules(draft, now).deployed(given);
     announceVolumes(id);
     return id;
+  }
+
+  /// A new service with at most one replica gets the data rules of `skep up`, whose own services
+  /// have the volumes in their specs. A manager of the previous release would drop the field.
+  private Optional<ImplicitVolumes> keptData(ServiceSpec spec) {
+    boolean isKept =
+        spec.mode().isReplicated()
+            && !spec.mode().isJob()
+            && spec.mode().replicas() <= 1
+            && !spec.rules().usesProjectFiles()
+            && draft.state().managersWithout(Feature.KEPT_DATA).isEmpty();
+    return isKept ? Optional.of(ImplicitVolumes.NONE) : Optional.empty();
   }
 
   String updateService(ControlRequest.UpdateService update) {
@@ -148,7 +163,9 @@ final class ServiceRequests {
     var confined = OpenedPorts.changed(draft.state(), service, service.withSpec(given));
     boolean isTemplateChanged =
         !given.taskTemplate().isEquivalent(service.spec().taskTemplate())
-            || !confined.taskEndpoint().equals(service.taskEndpoint());
+            || !confined.taskEndpoint().equals(service.taskEndpoint())
+            || (confined.keepsData() != service.keepsData()
+                && !confined.taskSpec().isEquivalent(service.taskSpec()));
     var before = draft.state();
     var previous =
         TrialRequests.previousSpec(before, service, given)

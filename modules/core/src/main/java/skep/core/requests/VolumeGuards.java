@@ -14,6 +14,7 @@ import skep.core.volumes.CopyFacts;
 import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeGroup;
 import skep.core.volumes.VolumeUser;
+import skep.core.volumes.VolumeWarnings;
 import skep.health.NodeHealth;
 import skep.model.ClusterObject;
 import skep.model.Constraint;
@@ -53,6 +54,7 @@ final class VolumeGuards {
           .forEach(conflicts::add);
       ServiceCluster.of(after, service).ifPresent(cluster -> checkOwnVolumes(facts, cluster));
       before.service(service.id()).ifPresent(was -> checkMembersFit(after, was, service));
+      before.service(service.id()).ifPresent(was -> checkReplicas(old, was, facts, service));
     }
     if (!conflicts.isEmpty()) {
       throw new ControlException(
@@ -60,6 +62,55 @@ final class VolumeGuards {
           String.join("\n", conflicts),
           "nothing was changed; if the data may be lost: `skep volume update NAME --scratch`");
     }
+  }
+
+  /// Refuses several replicas for a service that keeps its data, if one of them could start on a
+  /// node without that data. A service that could already do so before is not refused.
+  private static void checkReplicas(
+      VolumeFacts old, Service was, VolumeFacts facts, Service service) {
+    if (!service.keepsData()) {
+      return;
+    }
+    for (var mount : service.taskSpec().containerSpec().mounts()) {
+      var home = homeLeftBehind(facts, service, mount.source());
+      if (home.isPresent() && homeLeftBehind(old, was, mount.source()).isEmpty()) {
+        var directory = DataMounts.hostDirectory(mount);
+        var node = home.get().nodeName();
+        throw new ControlException(
+            Kind.PRECONDITION,
+            "service %s cannot have %d replicas: %s is on %s, and a replica on another node would start without its data"
+                .formatted(
+                    service.name(),
+                    service.spec().mode().replicas(),
+                    directory.orElse("volume " + mount.source()),
+                    node),
+            "%s; or keep all replicas there with the constraint node.id==%s; or give the service the label %s=true, so that each node has its own data; nothing was changed"
+                .formatted(
+                    directory.isPresent() ? "use shared storage" : VolumeWarnings.REPLICA_ADVICE,
+                    home.get().nodeId(),
+                    Volume.SCRATCH_LABEL));
+      }
+    }
+  }
+
+  /// Returns the home of the service's volume or host directory, if the service has several
+  /// replicas and its constraints allow another node.
+  private static Optional<Home> homeLeftBehind(VolumeFacts facts, Service service, String name) {
+    if (service.spec().mode().replicas() <= 1) {
+      return Optional.empty();
+    }
+    var nodes = facts.state().nodes().values();
+    return facts.mounts(service, 1).stream()
+        .filter(user -> user.volume().equals(name) && facts.storage(user) == Storage.LOCAL)
+        .flatMap(user ->
+            facts
+                .homeOf(user)
+                .filter(home -> !facts.isUnused(name, home))
+                .filter(home ->
+                    nodes.stream()
+                        .anyMatch(it -> user.allows(it) && !it.id().equals(home.nodeId())))
+                .stream())
+        .findFirst();
   }
 
   /// A global service stops its tasks wherever its constraints are not met, so a mistyped one would
@@ -115,6 +166,7 @@ final class VolumeGuards {
   /// Refuses values that would be ignored.
   static void checkLabels(ServiceSpec spec) {
     checkLabel(spec.labels(), Volume.WRITERS_LABEL, List.of("one", "many"));
+    checkLabel(spec.labels(), Volume.SCRATCH_LABEL, List.of("true", "false"));
     spec.taskTemplate()
         .containerSpec()
         .mounts()

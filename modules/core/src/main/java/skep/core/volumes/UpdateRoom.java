@@ -33,7 +33,7 @@ public final class UpdateRoom {
 
   private static boolean isTiedToNode(VolumeFacts facts, Service service) {
     return service.spec().mode().isReplicated()
-        && (!DataMounts.writableBinds(service.spec().taskTemplate().containerSpec()).isEmpty()
+        && (!DataMounts.writableBinds(service.taskSpec().containerSpec()).isEmpty()
             || facts.mounts(service, 1).stream().anyMatch(facts::needsHome));
   }
 

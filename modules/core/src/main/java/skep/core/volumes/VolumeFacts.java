@@ -272,7 +272,7 @@ public final class VolumeFacts {
 
   /// {@link DataMounts#isSingleWriter}, unless the volumes were marked as scratch.
   public boolean isSingleWriter(Service service) {
-    return DataMounts.isSingleWriter(service.spec())
+    return DataMounts.isSingleWriter(service)
         && mounts(service, 1).stream()
             .anyMatch(user -> user.use().isWritable() && storage(user) != Storage.SCRATCH);
   }

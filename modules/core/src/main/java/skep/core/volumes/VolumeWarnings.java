@@ -16,17 +16,21 @@ import skep.spec.DataMounts;
 
 /// What users should know about a service's data, although nothing is refused.
 public final class VolumeWarnings {
+  /// The ways to give several replicas a named volume.
+  public static final String REPLICA_ADVICE =
+      "put {{.Task.Slot}} into the name, use shared storage, or mark the volume as scratch";
+
   private VolumeWarnings() {}
 
   /// Warnings for a service that is created or updated; the state may or may not have it yet.
   public static List<String> of(VolumeFacts facts, ServiceSpec spec) {
-    if (spec.taskTemplate().containerSpec().mounts().isEmpty()) {
+    var id = facts.state().serviceIds().getOrDefault(spec.name(), "new");
+    var service =
+        Service.created(id, Instant.EPOCH, spec, Version.NONE)
+            .withKeptData(facts.state().service(id).flatMap(Service::keptData));
+    if (service.taskSpec().containerSpec().mounts().isEmpty()) {
       return List.of();
     }
-    var state = facts.state();
-    var service =
-        Service.created(
-            state.serviceIds().getOrDefault(spec.name(), "new"), Instant.EPOCH, spec, Version.NONE);
     var warnings = new ArrayList<String>();
     for (var user : facts.mounts(service, 1)) {
       if (facts.isPerNode(user) && spec.mode().isReplicated() && !user.volume().contains("{{")) {
@@ -41,6 +45,18 @@ public final class VolumeWarnings {
                         .formatted(user.volume(), home.nodeName(), spec.name())));
         ReplacedVolumes.warning(facts, user.volume(), spec).ifPresent(warnings::add);
       }
+    }
+    if (service.keptData().isPresent() && !service.keepsData()) {
+      var named =
+          facts.mounts(service.withKeptData(Optional.empty()), 1).stream()
+              .map(VolumeUser::volume)
+              .toList();
+      facts.mounts(service, 1).stream()
+          .filter(user -> facts.needsHome(user) && !named.contains(user.volume()))
+          .forEach(user ->
+              warnings.add(
+                  "service %1$s still keeps the data in volume %2$s despite %3$s; if that data may be lost: `skep volume update %2$s --scratch`"
+                      .formatted(spec.name(), user.volume(), Volume.SCRATCH_LABEL)));
     }
     boolean asksStartFirst =
         Stream.of(spec.updateConfig(), spec.rollbackConfig())
@@ -70,8 +86,8 @@ public final class VolumeWarnings {
               String.join(", ", nodes.stream().map(facts::nodeName).sorted().toList()),
               service.name());
     }
-    return "service %s has %d replicas: each node has its own volume %s, and a replica that moves starts without its data; put {{.Task.Slot}} into the name, use shared storage, or mark the volume as scratch"
-        .formatted(service.name(), service.spec().mode().replicas(), user.volume());
+    return "service %s has %d replicas: each node has its own volume %s, and a replica that moves starts without its data; %s"
+        .formatted(service.name(), service.spec().mode().replicas(), user.volume(), REPLICA_ADVICE);
   }
 
   private static Optional<String> apart(VolumeFacts facts, VolumeUser user) {
@@ -95,7 +111,7 @@ public final class VolumeWarnings {
 
   /// The slots of a service that have left the data of their bind mounts on another node.
   public static List<String> moves(ClusterState state, Service service) {
-    var binds = DataMounts.writableBinds(service.spec().taskTemplate().containerSpec());
+    var binds = DataMounts.writableBinds(service.taskSpec().containerSpec());
     var tasks = state.tasksOfService(service.id()).values();
     return state.object(SlotNodes.KIND, service.name()).filter(_ -> !binds.isEmpty()).stream()
         .flatMap(stored -> stored.slots().stream())

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.core.orchestrator.TaskOrders.OriginFiles;
+import skep.core.volumes.DataOrder;
 import skep.model.ModelJson;
 import skep.model.Task;
 
@@ -39,6 +40,7 @@ class OrdersCodecTest {
     return List.of(
         arguments(NONE, ""),
         arguments(NONE.withIsLeaving(true), "skep.leaving=true"),
+        arguments(NONE.withData(Optional.of(DataOrder.VOLUMES)), "skep.data-order=VOLUMES"),
         arguments(NONE.withHealth(Optional.of(HealthOrder.KEEP)), "skep.health-order=KEEP"),
         arguments(NONE.withHealth(Optional.of(HealthOrder.REPORT)), "skep.health-order=REPORT"),
         arguments(NONE.withHealth(Optional.of(HealthOrder.REPLACE)), "skep.health-order=REPLACE"),
@@ -93,7 +95,8 @@ class OrdersCodecTest {
             Optional.of(new AwaitedPorts(List.of("any"))),
             Optional.of(
                 new RestartOrder(List.of(Instant.ofEpochSecond(7), Instant.ofEpochSecond(9)))),
-            Optional.of("sha256:" + "b".repeat(64)));
+            Optional.of("sha256:" + "b".repeat(64)),
+            Optional.of(DataOrder.VOLUMES_AND_BINDS));
 
     assertThat(OrdersCodec.read(OrdersCodec.write(TASK, all))).isEqualTo(all);
   }

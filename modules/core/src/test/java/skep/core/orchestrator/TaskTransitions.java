@@ -75,7 +75,7 @@ public final class TaskTransitions {
     if (before.nodeId().isPresent() && !before.nodeId().equals(after.nodeId())) {
       found.add("node " + before.nodeId().get() + " -> " + after.nodeId().orElse("none"));
     }
-    if (!birthOf(before).equals(birthOf(after))) {
+    if (!birthOf(withKeptData(before, after)).equals(birthOf(after))) {
       found.add("a field that never changes");
     }
     found.addAll(violations(after));
@@ -116,6 +116,16 @@ public final class TaskTransitions {
       case AGENT -> state.compareTo(TaskState.ASSIGNED) >= 0 && state != TaskState.ORPHANED;
       case ORCHESTRATOR -> state == TaskState.RUNNING;
     };
+  }
+
+  /// A task that has no container yet may get volumes for the data that its node has reported.
+  private static Task withKeptData(Task before, Task after) {
+    if (before.state().compareTo(TaskState.PREPARING) > 0 || before.nodeId().isEmpty()) {
+      return before;
+    }
+    var mounts = after.spec().containerSpec().mounts();
+    return before.withSpec(
+        before.spec().withContainerSpec(before.spec().containerSpec().withMounts(mounts)));
   }
 
   /// The fields of a task that never change after its creation. Not the endpoint: the allocator

@@ -72,7 +72,7 @@ class OpenedPortsTest {
     assertThat(listening()).hasSize(isOpened ? 1 : 0);
     assertThat(db().ports().getFirst().isLoopback()).isEqualTo(!isOpened);
     assertThat(db().spec().endpointSpec().ports()).noneMatch(PortConfig::isLoopback);
-    assertThat(db().feature()).isEqualTo(isOpened ? Feature.NONE : Feature.CONFINEMENT);
+    assertThat(db().feature()).isEqualTo(isOpened ? Feature.KEPT_DATA : Feature.CONFINEMENT);
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.compose.ComposeApp;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Service;
 import skep.model.Volume.Storage;
@@ -89,7 +88,7 @@ public record DataMount(String service, String target, String source, String sub
   /// Whether the mount is known to be at this path; the name of an anonymous volume tells.
   boolean isAt(String path) {
     return target.isEmpty()
-        ? source.equals(ComposeApp.anonymousVolume(service, path))
+        ? source.equals(DataMounts.anonymousVolume(service, path))
         : target.equals(path);
   }
 

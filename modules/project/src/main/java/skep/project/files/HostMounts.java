@@ -3,9 +3,7 @@ package skep.project.files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -145,13 +143,8 @@ public final class HostMounts {
         "volume " + name,
         home.map(node -> "the directory on " + node.name())
             .orElse("on no node yet; created with the first task"));
-    return home.map(
-        node -> new VolumeCreation(name, "", options(path), new TreeMap<>(), node.id()));
-  }
-
-  /// Without `rslave`, unmounting the volume would unmount the disks below the directory too.
-  static SortedMap<String, String> options(String path) {
-    return new TreeMap<>(Map.of("type", "none", "o", "rbind,rslave", "device", path));
+    return home.map(node ->
+        new VolumeCreation(name, "", ProjectMount.driverOptions(path), new TreeMap<>(), node.id()));
   }
 
   private static MountJson mount(VolumePart part) {
@@ -162,7 +155,7 @@ public final class HostMounts {
             part.target(),
             part.bind().isWritable(),
             "")
-        .withLocalDriver(options(path));
+        .withLocalDriver(ProjectMount.driverOptions(path));
   }
 
   /// As exporters of a host's metrics have it.

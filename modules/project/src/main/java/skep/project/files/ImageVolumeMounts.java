@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.compose.ComposeApp;
 import skep.compose.ComposeMounts.VolumesFrom;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.Mount;
@@ -78,7 +77,7 @@ record ImageVolumeMounts(NodeReader reader, SwarmFacts facts, FilePlan plan) {
   }
 
   private static String name(ServiceMounts service, String target) {
-    return ComposeApp.anonymousVolume(service.name(), target);
+    return DataMounts.anonymousVolume(service.name(), target);
   }
 
   /// @return the added mounts, by target
@@ -114,7 +113,7 @@ record ImageVolumeMounts(NodeReader reader, SwarmFacts facts, FilePlan plan) {
 
   /// The mount of a service's own volume for a `VOLUME`.
   static MountJson mount(String stack, String service, Path target) {
-    var name = ComposeApp.anonymousVolume(service, Utf8Paths.text(target));
+    var name = DataMounts.anonymousVolume(service, Utf8Paths.text(target));
     var labels = Map.of(ClusterObject.STACK_LABEL, Value.of(stack));
     return MountJson.of("volume", name, target, true).withLabels(labels);
   }

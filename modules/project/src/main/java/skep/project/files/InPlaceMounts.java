@@ -111,7 +111,7 @@ record InPlaceMounts(
           new ProjectMount(path, Utf8Paths.text(root.relativize(source)), Optional.empty());
       var mount =
           ServiceMounts.volume(name, project, bind.target(), true, "")
-              .withLocalDriver(HostMounts.options(path));
+              .withLocalDriver(ProjectMount.driverOptions(path));
       put(service, source, guarded.guard(mount, source));
     });
   }

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
 import skep.core.orchestrator.ContainerLabels;
+import skep.spec.DataMounts;
 import skep.text.Value;
 
 /// The containers that Docker Compose has made for a project, and how skep takes their place. Pure.
@@ -142,7 +142,7 @@ record ComposeContainers(String project, List<Value> containers, List<Value> tas
   /// The volume that skep mounts there. Labels may hold any text, and root runs the command.
   private String volumeOf(Value container, String target) {
     var service = StackSpecs.serviceName(project, label(container, "service").text());
-    return ComposeApp.anonymousVolume(service, target)
+    return DataMounts.anonymousVolume(service, target)
         .replace("{{.Task.Slot}}", label(container, "container-number").text())
         .replaceAll("[^\\w.-]", "");
   }

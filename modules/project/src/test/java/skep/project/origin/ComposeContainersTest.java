@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.common.UserError;
-import skep.compose.ComposeApp;
+import skep.spec.DataMounts;
 import skep.text.JsonText;
 
 final class ComposeContainersTest {
@@ -52,7 +52,7 @@ final class ComposeContainersTest {
 
   @Test
   void two_versions_give_two_choices_and_no_data_moves_under_a_running_task() {
-    var own = ComposeApp.anonymousVolume("shop_web", "/www").replace("{{.Task.Slot}}", "1");
+    var own = DataMounts.anonymousVolume("shop_web", "/www").replace("{{.Task.Slot}}", "1");
     var containers =
         """
         [{"Names": ["/web"],

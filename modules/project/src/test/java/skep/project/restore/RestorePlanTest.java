@@ -27,6 +27,7 @@ import skep.project.stack.SpecJson;
 import skep.protocol.BackupSnapshotBuilder;
 import skep.protocol.VolumeBackups.DumpLoad;
 import skep.protocol.model.VolumeInfo;
+import skep.spec.DataMounts;
 import skep.spec.ProjectData;
 
 class RestorePlanTest {
@@ -147,7 +148,7 @@ class RestorePlanTest {
           web: {image: x, volumes: ["a:/a"]}
         volumes: {a: {}}
         """;
-    var name = ComposeApp.anonymousVolume("p_db", "/data").replace("{{.Task.Slot}}", "");
+    var name = DataMounts.anonymousVolume("p_db", "/data").replace("{{.Task.Slot}}", "");
     snapshot("s1", false, NODES, name + 1);
     snapshot("s2", false, NODES, name + 2);
     snapshot("s3", false, NODES.subList(1, 2), "p_a");

@@ -34,6 +34,7 @@ import skep.model.TaskProbe;
 /// `runtime`. Like a Docker Engine, it outlives the node's daemon.
 public final class ScriptedEngine extends EmbeddedEngine {
   private final DirectoryVolumes volumes;
+  private volatile List<String> declared = List.of();
   private final Timing timing;
   private final List<EngineListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -80,6 +81,16 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   private boolean isMounted(String volume) {
     return running().stream().anyMatch(each -> each.volumes().contains(volume));
+  }
+
+  /// From now on, every image declares these paths as `VOLUME` to the agent.
+  public void declareVolumes(String... paths) {
+    declared = List.of(paths);
+  }
+
+  @Override
+  public CompletableFuture<List<String>> declaredVolumes(String image) {
+    return CompletableFuture.completedFuture(declared);
   }
 
   /// From now on, its host has the files of this machine.
