@@ -59,7 +59,8 @@ final class SurvivingTasksTest {
       Await.within(
           SETTLED,
           "node ls shows " + shownMeanwhile,
-          () -> skep.typed(1, "node ls").stdout().toLowerCase(Locale.ROOT).contains(shownMeanwhile));
+          () ->
+              skep.typed(1, "node ls").stdout().toLowerCase(Locale.ROOT).contains(shownMeanwhile));
     } finally {
       skep.host(host).heal();
     }
@@ -81,7 +82,8 @@ final class SurvivingTasksTest {
     Await.within(
         SETTLED,
         "the successor is cancelled",
-        () -> skep.typed(1, "service ps -q -f desired-state=running web").ok().lines().count() == 2);
+        () ->
+            skep.typed(1, "service ps -q -f desired-state=running web").ok().lines().count() == 2);
     Await.within(SETTLED, "only the old containers run", () -> containers().equals(before));
   }
 

@@ -1,14 +1,10 @@
 package skep.cluster.sim;
 
-import java.util.stream.Stream;
-import skep.model.TaskCause.CauseKind;
-import skep.spec.StartTimeout;
-import skep.model.StatusTexts;
-import skep.model.NodeAbility;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.core.orchestrator.TaskTransitions;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.reconcile.CauseChecks;
@@ -19,10 +15,14 @@ import skep.core.store.StoreAction;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.NodeAbility;
 import skep.model.Service;
 import skep.model.ServiceRules;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
+import skep.spec.StartTimeout;
 
 /// What must hold after every commit, whatever failed before. Checks only what the commit touched.
 final class ClusterInvariants {
@@ -77,8 +77,8 @@ final class ClusterInvariants {
   }
 
   /// Without a drain or an update, a running task without data is stopped only when another task
-  /// runs in its slot. A stop-first update waits at least until the successor has a node, or is about
-  /// to get the old task's node.
+  /// runs in its slot. A stop-first update waits at least until the successor has a node, or is
+  /// about to get the old task's node.
   private static void noHealthyTaskIsGivenUp(ClusterState state, Task old, Task task) {
     var service = state.service(task.serviceId()).filter(it -> !it.spec().runsToEnd());
     var node = task.nodeId().flatMap(state::node);
@@ -92,22 +92,28 @@ final class ClusterInvariants {
         || StatusTexts.hasNodeLeft(node.get().status().message())) {
       return;
     }
-    boolean isUpdate = service.get().isOutdated(task, state::node) && node.get().status().state() != NodeState.DOWN;
+    boolean isUpdate =
+        service.get().isOutdated(task, state::node)
+            && node.get().status().state() != NodeState.DOWN;
     var tasks = state.tasksOfService(task.serviceId()).values();
     boolean isCovered =
         tasks.stream()
             .filter(other -> other.slot() == task.slot() && other.isLive())
             .anyMatch(other ->
                 other.state() == TaskState.RUNNING
-                    || (isUpdate && (other.nodeId().isPresent() || node.get().spec().availability() == Availability.ACTIVE)));
+                    || (isUpdate
+                        && (other.nodeId().isPresent()
+                            || node.get().spec().availability() == Availability.ACTIVE)));
     if (!isCovered) {
-      throw new AssertionError("the healthy task %s is given up%s".formatted(task.id(), ClusterRun.lines(tasks)));
+      throw new AssertionError(
+          "the healthy task %s is given up%s".formatted(task.id(), ClusterRun.lines(tasks)));
     }
   }
 
   /// An update of a service without data does not fail because of the first task that could not
   /// start, while another node takes tasks.
-  private static void noReleaseIsBlamedForOneNode(ClusterState before, ClusterState after, Service service) {
+  private static void noReleaseIsBlamedForOneNode(
+      ClusterState before, ClusterState after, Service service) {
     var old = before.service(service.id()).filter(it -> it.rollout().isUpdating());
     for (var task : after.tasksOfService(service.id()).values()) {
       boolean isBlamed =
@@ -120,7 +126,9 @@ final class ClusterInvariants {
       if (isBlamed
           && after.nodes().values().stream()
               .filter(node -> !task.nodeId().orElseThrow().equals(node.id()))
-              .anyMatch(node -> NodeAbility.of(node).takesWork() && node.spec().availability() == Availability.ACTIVE)) {
+              .anyMatch(node ->
+                  NodeAbility.of(node).takesWork()
+                      && node.spec().availability() == Availability.ACTIVE)) {
         throw new AssertionError("%s is blamed for its node: %s".formatted(service.name(), task));
       }
     }
@@ -169,24 +177,34 @@ final class ClusterInvariants {
     }
   }
 
-  /// Two tasks of a slot are never both meant to run, but for updates that are start-first, and
-  /// for a task that has outlasted the silence of its node.
-  private static void oneWantedTaskPerSlot(ClusterState before, ClusterState state, String serviceId) {
+  /// Two tasks of a slot are never both meant to run, but for updates that are start-first, and for
+  /// a task that has outlasted the silence of its node.
+  private static void oneWantedTaskPerSlot(
+      ClusterState before, ClusterState state, String serviceId) {
     var service = state.service(serviceId);
     if (service.filter(s -> !isOfUp(s) && s.updateRules().isStartFirst()).isPresent()) {
       return;
     }
     var live = new TreeMap<Integer, Task>();
     for (var task : state.tasksOfService(serviceId).values()) {
-      boolean wasSilent = Stream.concat(before.task(task.id()).stream(), Stream.of(task)).anyMatch(it -> it.status().cause().kind() == CauseKind.CONTACT_LOST) && !StartTimeout.hasData(task.spec());
-      if (task.slot() > 0 && task.isLive() && task.desiredState() == TaskState.RUNNING && !wasSilent) {
+      boolean wasSilent =
+          Stream.concat(before.task(task.id()).stream(), Stream.of(task))
+                  .anyMatch(it -> it.status().cause().kind() == CauseKind.CONTACT_LOST)
+              && !StartTimeout.hasData(task.spec());
+      if (task.slot() > 0
+          && task.isLive()
+          && task.desiredState() == TaskState.RUNNING
+          && !wasSilent) {
         var other = live.put(task.slot(), task);
         if (other != null
             && service
                 .filter(s -> isOfUp(s) && UpdateOrder.planned(state, s, other).isStartFirst())
                 .isEmpty()) {
           throw new AssertionError(
-              "slot " + task.name() + " has two live tasks" + ClusterRun.lines(List.of(other, task)) );
+              "slot "
+                  + task.name()
+                  + " has two live tasks"
+                  + ClusterRun.lines(List.of(other, task)));
         }
       }
     }

@@ -1,8 +1,8 @@
 package skep.cluster.sim;
 
-import java.util.Collections;
-import java.util.ArrayList;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
@@ -14,7 +14,7 @@ final class ClusterNemesis {
   private final SimScheduler world;
   private final SimCluster cluster;
   private final Random random;
- private final Random subtle;
+  private final Random subtle;
   private boolean isOver;
 
   ClusterNemesis(SimScheduler world, SimCluster cluster) {
@@ -22,8 +22,8 @@ final class ClusterNemesis {
     this.cluster = cluster;
     this.random = world.random("nemesis");
     this.subtle = world.random("subtle faults");
- world.schedule(Duration.ofSeconds(5), this::harm);
- world.schedule(Duration.ofSeconds(20), this::harmSubtly);
+    world.schedule(Duration.ofSeconds(5), this::harm);
+    world.schedule(Duration.ofSeconds(20), this::harmSubtly);
   }
 
   /// What is broken stays broken, but nothing is added.
@@ -85,7 +85,8 @@ final class ClusterNemesis {
     int kind = subtle.nextInt(3);
     if (kind == 0) {
       host.engine.setFailsStarts(true);
-      world.schedule(Duration.ofSeconds(30 + subtle.nextInt(90)), () -> host.engine.setFailsStarts(false));
+      world.schedule(
+          Duration.ofSeconds(30 + subtle.nextInt(90)), () -> host.engine.setFailsStarts(false));
     } else {
       for (var other : hosts.subList(1, kind == 1 ? 2 : hosts.size())) {
         cluster.network().cut(host.name, other.name);

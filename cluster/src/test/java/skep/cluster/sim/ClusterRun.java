@@ -103,7 +103,10 @@ final class ClusterRun {
     random = world.random("run");
     cluster = new SimCluster(world, 4 + random.nextInt(3));
     var sizes = world.random("sizes");
-    cluster.hosts().values().forEach(host -> host.engine.setMemoryBytes(1L << (30 + sizes.nextInt(6))));
+    cluster
+        .hosts()
+        .values()
+        .forEach(host -> host.engine.setMemoryBytes(1L << (30 + sizes.nextInt(6))));
     stops = new StopInvariant(world, cluster);
     stack =
         new SimStack(
@@ -436,7 +439,7 @@ final class ClusterRun {
       host.start();
       host.engine.setUp(true);
       host.engine.setDiskFull(false);
- host.engine.setFailsStarts(false);
+      host.engine.setFailsStarts(false);
     }
   }
 

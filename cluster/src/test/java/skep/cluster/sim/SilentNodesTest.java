@@ -35,7 +35,10 @@ class SilentNodesTest {
   }
 
   private List<String> live() {
-    return cluster.committed().tasks().values().stream().filter(Task::isLive).map(Task::id).toList();
+    return cluster.committed().tasks().values().stream()
+        .filter(Task::isLive)
+        .map(Task::id)
+        .toList();
   }
 
   private long nodes(NodeState state) {
@@ -80,7 +83,10 @@ class SilentNodesTest {
 
   @Test
   void half_of_the_nodes_are_down_as_soon_as_one_would_be() {
-    cluster.hosts().values().stream().filter(it -> !it.isManager).limit(4).forEach(it -> it.die(true));
+    cluster.hosts().values().stream()
+        .filter(it -> !it.isManager)
+        .limit(4)
+        .forEach(it -> it.die(true));
     run(6);
 
     assertThat(nodes(NodeState.DOWN)).isEqualTo(4);

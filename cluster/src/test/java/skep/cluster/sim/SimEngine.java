@@ -66,8 +66,8 @@ final class SimEngine implements Engine {
   private boolean isUp = true;
   private boolean isDiskFull;
   private boolean isHung;
- private boolean failsStarts;
- private long memoryBytes = 8L << 30;
+  private boolean failsStarts;
+  private long memoryBytes = 8L << 30;
   private final List<Runnable> blocked = new ArrayList<>();
   private Consumer<String> onStop = _ -> {};
 

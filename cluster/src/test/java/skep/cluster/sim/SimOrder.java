@@ -91,7 +91,9 @@ final class SimOrder {
         newest.put(run, task.id());
       }
       // A container that could not be started has not run.
- boolean hasEnded = task.state() == TaskState.COMPLETE || (task.state() == TaskState.FAILED && !task.failedToStart());
+      boolean hasEnded =
+          task.state() == TaskState.COMPLETE
+              || (task.state() == TaskState.FAILED && !task.failedToStart());
       if (hasEnded && task.id().equals(newest.get(run))) {
         ended.add(run);
       }

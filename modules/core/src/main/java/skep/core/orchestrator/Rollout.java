@@ -16,7 +16,6 @@ import skep.model.RolloutState.Rolling;
 import skep.model.RolloutState.Settled;
 import skep.model.Service;
 import skep.model.ServiceSpec.UpdateConfig;
-import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -151,7 +150,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
     slot.tasks().stream()
         .filter(old -> NodeFitness.isRunning(inputs.state(), old))
         .filter(old -> old.spec().networkIds().equals(waiting.spec().networkIds()))
-.filter(old -> !old.networks().isEmpty() && old.endpoint().equals(waiting.endpoint()))
+        .filter(old -> !old.networks().isEmpty() && old.endpoint().equals(waiting.endpoint()))
         .filter(old -> room.fitsInPlaceOf(inputs.state(), waiting, old))
         .forEach(old -> keeper.stop(old, "its replacement needs its address"));
   }

@@ -14,6 +14,7 @@ import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.volumes.CopyFacts;
 import skep.model.PortConfig;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -381,13 +382,28 @@ final class SlotKeeper {
   /// Returns whether `task` is entitled to a successor. The restart policy decides if the container
   /// has ended without skep's doing, or if the service runs once.
   private boolean getsSuccessor(Slot slot, Task task) {
-    boolean isEvicted = !Restarts.endedByItself(task) && !LostContact.hasEndedWithNode(task);
-    return (isEvicted && !Relocation.isRunOnce(service))
+    return (!Relocation.isRunOnce(service) && isEvicted(task))
         || Restarts.allows(service, task, slot.tasks(), inputs.now())
         || task.nodeId()
             .flatMap(inputs.state()::node)
             .filter(node -> NodeReboots.replaces(task, node))
             .isPresent();
+  }
+
+  /// Returns whether skep takes `task` off its node. That is not so if the task has ended with a
+  /// host that was shut down, and could only run there. The successor of a cluster's member is
+  /// created only after the member has stopped.
+  private boolean isEvicted(Task task) {
+    var state = inputs.state();
+    boolean isStoppedMember =
+        ServiceCluster.isMember(service) && task.state() == TaskState.SHUTDOWN;
+    return (!task.state().isTerminal() || task.state() == TaskState.ORPHANED || isStoppedMember)
+        && NodeFitness.evictionReason(state, task).isPresent()
+        && task.nodeId()
+            .flatMap(state::node)
+            .filter(node -> StatusTexts.hasNodeLeft(node.status().message()))
+            .filter(node -> LostContact.isBound(state, service, task, node, _ -> true))
+            .isEmpty();
   }
 
   private boolean failedBecauseOfNode(Slot slot, Task task) {

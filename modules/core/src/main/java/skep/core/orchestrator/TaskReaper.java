@@ -63,7 +63,8 @@ public final class TaskReaper implements Reconciler {
   /// Returns whether `task` was to succeed a task of its own version, which has kept the slot.
   private static boolean isCancelled(Task task, Collection<Task> slot) {
     return !task.isLive()
-        && slot.stream().anyMatch(old -> old.isLive() && old.specVersion().equals(task.specVersion()));
+        && slot.stream()
+            .anyMatch(old -> old.isLive() && old.specVersion().equals(task.specVersion()));
   }
 
   /// Whether `task` contains no information for anybody and cannot be running.

@@ -138,7 +138,9 @@ final class ClusterRequests {
       labels.remove(Node.REMOVAL_LABEL);
     }
     // An activation, also of an active node, says that the operator has repaired the node.
-    boolean isActivation = spec.availability() == Availability.ACTIVE && spec.equals(node.spec().withAvailability(Availability.ACTIVE));
+    boolean isActivation =
+        spec.availability() == Availability.ACTIVE
+            && spec.equals(node.spec().withAvailability(Availability.ACTIVE));
     var updated = isActivation ? node.withFaults(Optional.empty()) : node;
     draft.put(updated.withSpec(spec.withLabels(labels)).withUpdatedAt(now));
     return node.id();

@@ -83,7 +83,9 @@ final class NodePenalties {
   /// Returns the penalties for the slots that have failed as `retry` says, by node index.
   int[] of(Retry retry) {
     var penalties = shared.clone();
-    retry.failedNodes().forEach(id -> table.index(id).ifPresent(index -> penalties[index] += FAILURE));
+    retry
+        .failedNodes()
+        .forEach(id -> table.index(id).ifPresent(index -> penalties[index] += FAILURE));
     retry.killedOn().flatMap(table::load).ifPresent(host -> addAfterKill(penalties, host));
     return penalties;
   }
@@ -112,6 +114,4 @@ final class NodePenalties {
       penalties[index] += load.equals(host) ? DOUBT : load.availableBytes() < wanted ? FAILURE : 0;
     }
   }
-
-  
 }

@@ -1,6 +1,5 @@
 package skep.core.reconcile;
 
-import skep.model.TaskCause.CauseKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -25,6 +24,7 @@ import skep.model.Service.UpdateStatus;
 import skep.model.ServiceMode.JobMode;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 
 /// Random users, nodes and failures, all from a seed: after each step no slot is wanted twice, and
 /// once the trouble is over every service has exactly its replicas.

@@ -12,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.dispatch.NodeTasks;
 import skep.core.orchestrator.OrdersCodec;
+import skep.model.ModelJson;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.ServiceMode;
-import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -257,7 +257,8 @@ final class HealthyTasksTest {
     var template = ",'Networks':[{'Target':'net'}]";
     world.service(spec(template, START_FIRST)).run();
     world.service(Specs.of(false, "load", 20, template, "")).run();
-    long running = world.state().tasks().values().stream().filter(it -> it.nodeId().isPresent()).count();
+    long running =
+        world.state().tasks().values().stream().filter(it -> it.nodeId().isPresent()).count();
     world.scale("load", (int) running - 1);
     world.run().image("web", "v2");
     finish();

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.core.volumes.VolumeReports;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -17,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.orchestrator.NodeFaultKeeper;
 import skep.core.store.Draft;
+import skep.core.volumes.VolumeReports;
 import skep.health.NodeHealth;
 import skep.health.ServiceHealth;
 import skep.health.ServiceHealth.ServiceState;
@@ -109,7 +109,10 @@ final class NodeRankingTest {
   @Test
   void a_failed_start_moves_at_once_and_the_service_does_not_count_as_failing() {
     create("web", 1, ",'RestartPolicy':{'Condition':'none'}");
-    fail("web", TaskState.FAILED, "starting container failed: fork: resource temporarily unavailable");
+    fail(
+        "web",
+        TaskState.FAILED,
+        "starting container failed: fork: resource temporarily unavailable");
 
     assertThat(Specs.live(world)).isEqualTo("t2 n2 ASSIGNED");
     assertThat(newest("web").desiredState()).isEqualTo(TaskState.RUNNING);
@@ -128,7 +131,10 @@ final class NodeRankingTest {
     world.image("web", "v2");
     world.run();
 
-    assertThat(world.state().tasks().values()).filteredOn(Task::failedToStart).extracting(Task::attempt).startsWith(0, 1, 2);
+    assertThat(world.state().tasks().values())
+        .filteredOn(Task::failedToStart)
+        .extracting(Task::attempt)
+        .startsWith(0, 1, 2);
     assertThat(health("web").updateMessage()).matches("update paused: .* system \\(on n\\d\\)");
     assertThat(world.state().nodes().values()).allMatch(node -> node.faults().isEmpty());
   }
@@ -183,13 +189,16 @@ final class NodeRankingTest {
     createWithVolume("");
 
     assertThat(Specs.nodes(world, "db")).isEqualTo("n3");
-    assertThat(NodeHealth.fault(node("n1"), world.now())).contains("has gone down 3 times within 10 minutes");
+    assertThat(NodeHealth.fault(node("n1"), world.now()))
+        .contains("has gone down 3 times within 10 minutes");
     assertThat(NodeHealth.fault(node("n1"), world.now().plusSeconds(600))).isEmpty();
   }
 
   private void createWithVolume(String template) {
     for (var id : world.state().nodes().keySet()) {
-      world.put(VolumeReports.stored(world.state(), id, new TreeMap<>(), Optional.empty(), Optional.empty(), world.now()));
+      world.put(
+          VolumeReports.stored(
+              world.state(), id, new TreeMap<>(), Optional.empty(), Optional.empty(), world.now()));
     }
     create("db", 1, VOLUME + template);
     finish();
@@ -234,7 +243,10 @@ final class NodeRankingTest {
     describe("n2", it -> it.withFreeMemoryBytes(Optional.of(own * GIB)));
     describe("n3", it -> it.withFreeMemoryBytes(Optional.of(other * GIB)));
     for (int kill = 0; kill < 7; kill++) {
-      fail("web", TaskState.FAILED, "task: non-zero exit (137): out of memory (no limit: the node ran out)");
+      fail(
+          "web",
+          TaskState.FAILED,
+          "task: non-zero exit (137): out of memory (no limit: the node ran out)");
 
       assertThat(Specs.nodes(world, "web")).isEqualTo(expected);
       assertThat(newest("web").attempt()).isEqualTo(kill + 1);

@@ -195,7 +195,7 @@ final class RolloutTest {
     world.image("web", "web:2");
     world.settle();
     world.report("t4", TaskState.FAILED, "task: non-zero exit (1)");
- world.report("t5", TaskState.RUNNING, "");
+    world.report("t5", TaskState.RUNNING, "");
     world.report("t6", TaskState.RUNNING, "");
     world.settle();
 

@@ -21,7 +21,9 @@ final class Specs {
             .formatted(
                 name,
                 replicas,
-                template.contains("ContainerSpec") ? "'ForceUpdate':0" : "'ContainerSpec':{'Image':'v1'}",
+                template.contains("ContainerSpec")
+                    ? "'ForceUpdate':0"
+                    : "'ContainerSpec':{'Image':'v1'}",
                 template,
                 rest);
     var spec = ModelJson.read(ServiceSpec.class, json.replace('\'', '"'));

@@ -284,8 +284,7 @@ class RehearserTest {
   @Test
   void a_task_comes_back_whatever_its_restart_policy_says() {
     runOn("n4", spec("once", 1, "'RestartPolicy':{'Condition':'none'}"));
-    assertThat(swarm.fails("n4"))
-        .startsWith("ok         all tasks come back");
+    assertThat(swarm.fails("n4")).startsWith("ok         all tasks come back");
   }
 
   @Test
