@@ -157,6 +157,10 @@ public final class StatusTexts {
     return reason.contains(WITHOUT_PORT);
   }
 
+  static boolean isFailedStart(String error) {
+    return error.startsWith(START_FAILED);
+  }
+
   /// Returns whether the error of a task that could not start says nothing about the tasks of other
   /// services on its node.
   public static boolean concernsOneService(String error) {

@@ -287,7 +287,7 @@ public record Task(
   /// Returns whether the task has ended because its node could not pull, create or start it.
   public boolean failedToStart() {
     return state() == TaskState.REJECTED
-        || (state() == TaskState.FAILED && status.err().startsWith(StatusTexts.START_FAILED));
+        || (state() == TaskState.FAILED && StatusTexts.isFailedStart(status.err()));
   }
 
   /// Whether the task should run and has not ended.

@@ -52,7 +52,7 @@ public final class CauseText {
     if (task.cause() == CauseKind.OUT_OF_MEMORY) {
       return OomText.cause(task.task()) + (failures > 1 ? ", %d times".formatted(failures) : "");
     }
-    error = task.errorWithNode();
+    error = task.errorWithNodes(row.tasks());
     var exit = EXIT.matcher(error);
     if (failures > 1 && exit.find()) {
       var times = failures == 2 ? "twice" : failures + " times";

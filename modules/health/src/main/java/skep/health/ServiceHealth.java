@@ -418,8 +418,8 @@ public record ServiceHealth(
                 .filter(row -> row.task().attempt() > 0 && !row.isLost())
                 .filter(row -> row.task().containerState() == row.task().state())
                 .filter(_ ->
-                    lastEnded(slot)
-                        .noneMatch(row -> row.isInterrupted() || hasEndedWithHost(row))));
+                    lastEnded(slot).noneMatch(row -> row.isInterrupted() || hasEndedWithHost(row)))
+                .map(row -> slot.stream().filter(TaskHealth::isFailed).findFirst().orElse(row)));
   }
 
   /// Returns whether the slot's current task is an immediate retry of a task that another node
@@ -549,7 +549,7 @@ public record ServiceHealth(
     return isUpdateStopped()
         ? updateMessage()
         : trouble
-            .map(row -> row.isAbandoned() ? CauseText.of(this, row) : row.errorWithNode())
+            .map(row -> row.isAbandoned() ? CauseText.of(this, row) : row.errorWithNodes(tasks))
             .orElseGet(this::lostRun);
   }
 
@@ -568,7 +568,7 @@ public record ServiceHealth(
     for (var row : tasks) {
       var outcome = service.rollout().outcomeDueTo(row.task().id());
       if (outcome.isPresent() && !row.error().isEmpty()) {
-        var error = row.errorWithNode().replaceFirst("^task: ", "");
+        var error = row.errorWithNodes(tasks).replaceFirst("^task: ", "");
         return "%s: %s failed: %s".formatted(outcome.get(), row.name(), error);
       }
     }

@@ -3,9 +3,13 @@ package skep.health;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.RunState;
@@ -25,6 +29,9 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
   /// The error of a task that was stopped from outside, or ended with its host or its Engine.
   public static final String INTERRUPTED =
       "container was stopped from outside, for example by a restart of Docker or the host";
+
+  /// The number of nodes on which the leader tries a task that cannot start.
+  private static final int NODES_TRIED = 3;
 
   /// How a node's message about an image begins.
   private static final String DOWNLOADING = "preparing: downloading";
@@ -172,9 +179,36 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
     return text.strip().replace('\n', ' ');
   }
 
-  /// Returns the [#error], followed by the node's name if that node could not start the task.
-  public String errorWithNode() {
-    return error() + (task.failedToStart() ? " (on %s)".formatted(node) : "");
+  /// Returns the [#error]. For a task that could not start, the result has the errors of the last
+  /// nodes that were tried, each with its nodes, because the last node may have a fault of its own.
+  ///
+  /// @param all the tasks of the service
+  public String errorWithNodes(List<TaskHealth> all) {
+    if (!task.failedToStart()) {
+      return error();
+    }
+    var tried =
+        all.stream()
+            .filter(
+                row -> row.isInSlotOf(task) && row.task.specVersion().equals(task.specVersion()))
+            .filter(
+                row -> row.task.failedToStart() && !row.task.createdAt().isAfter(task.createdAt()))
+            .sorted(Comparator.comparing((TaskHealth row) -> row.task.createdAt()).reversed())
+            .limit(NODES_TRIED)
+            .toList();
+    var nodes = new LinkedHashMap<String, Set<String>>();
+    for (var row : tried.reversed()) {
+      nodes.computeIfAbsent(row.error(), _ -> new TreeSet<>(NaturalOrder.ORDER)).add(row.node);
+    }
+    return nodes.entrySet().stream()
+        .map(it -> "%s (on %s)".formatted(it.getKey(), String.join(", ", it.getValue())))
+        .collect(Collectors.joining("; "));
+  }
+
+  /// Returns the [#errorWithNodes] of `task`, which is one of `all`.
+  public static String errorWithNodes(
+      Task task, Collection<Task> all, Function<String, Optional<Node>> nodes) {
+    return of(task, nodes).errorWithNodes(of(all, nodes));
   }
 
   /// Returns whether this task could not start, and `next` follows it on another node.

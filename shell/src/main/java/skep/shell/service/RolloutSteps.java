@@ -118,7 +118,7 @@ public final class RolloutSteps {
         .flatMap(judge -> judge.tasks().stream())
         .filter(task -> cause.endsWith(task.id()) && !task.status().err().isEmpty())
         .findFirst()
-        .map(task -> "a new task failed: " + task.status().err().replaceFirst("^task: ", ""))
+        .map(task -> "a new task failed: " + row.judge().orElseThrow().errorOf(task))
         .orElse(cause);
   }
 }

@@ -7,6 +7,7 @@ import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import skep.common.UserError.PassedOnExit;
 import skep.common.Wait;
 import skep.core.access.RunOutput;
 import skep.core.images.HostPins;
+import skep.health.TaskHealth;
 import skep.model.ComposeOrder;
 import skep.model.JobSchedule;
 import skep.model.ModelJson;
@@ -256,7 +258,7 @@ public final class ServiceRun {
         limit,
         (run, task) -> {
           if (!TaskStart.hasStarted(task)) {
-            throw new UserError(Exit.FAILED, "the command did not run: " + task.reason(), "");
+            throw run.notRun(task);
           }
           run.isKept = true;
           context.line(task.id());
@@ -409,8 +411,22 @@ public final class ServiceRun {
     }
   }
 
+  /// Returns the newest task, because a task that its node could not start has a successor.
   private Optional<Task> task() {
-    return context.get(TasksApi.ofService(id)).stream().findFirst();
+    return context.get(TasksApi.ofService(id)).stream().max(Comparator.comparing(Task::createdAt));
+  }
+
+  private UserError notRun(Task task) {
+    var why = task.reason();
+    if (task.failedToStart()) {
+      var nodes = context.get(NodesApi.list());
+      why =
+          TaskHealth.errorWithNodes(
+              task,
+              context.get(TasksApi.ofService(id)),
+              nodeId -> nodes.stream().filter(node -> node.id().equals(nodeId)).findFirst());
+    }
+    return new UserError(Exit.FAILED, "the command did not run: " + why, "");
   }
 
   private static TaskTarget target(Task task) {
@@ -473,7 +489,7 @@ public final class ServiceRun {
     }
   }
 
-  private static Exit exit(Task task) {
+  private Exit exit(Task task) {
     int code = task.status().containerStatus().map(ContainerStatus::exitCode).orElse(0);
     if (task.state() == TaskState.COMPLETE) {
       return Exit.OK;
@@ -481,7 +497,7 @@ public final class ServiceRun {
     if (code != 0) {
       throw new PassedOnExit(code);
     }
-    throw new UserError(Exit.FAILED, "the command did not run: " + task.reason(), "");
+    throw notRun(task);
   }
 
   /// Prints the lines that are there.

@@ -462,6 +462,7 @@ public final class ServiceWhy {
         .skip(1)
         .filter(old ->
             task.desiredState() == TaskState.READY
+                && !current.isWaiting()
                 && !old.isLost()
                 && old.task().state() == TaskState.RUNNING)
         .findFirst()

@@ -126,7 +126,7 @@ record StatusTable(
                     .map(webhook -> (long) webhook.waiting().size()),
                 BadReleases.suspects(state, moment.now()),
                 true,
-                SharedHosts.of(state),
+                SharedHosts.of(state, moment.now()),
                 MemberStops.infos(state))));
   }
 

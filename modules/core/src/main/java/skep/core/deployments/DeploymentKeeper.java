@@ -19,6 +19,7 @@ import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.urls.UrlTargets;
+import skep.health.TaskHealth;
 import skep.model.Comparison;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
@@ -213,7 +214,8 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
         .filter(it -> rollout.phase() == RolloutPhase.ROLLING_BACK && rollout.prior().isPresent())
         .filter(it -> !it.status().err().isEmpty())
         .flatMap(task -> {
-          var error = task.status().err().replaceFirst("^task: ", "");
+          var all = after.tasksOfService(task.serviceId()).values();
+          var error = TaskHealth.errorWithNodes(task, all, after::node).replaceFirst("^task: ", "");
           var reason = "%s: %s failed: %s".formatted(StatusTexts.ROLLED_BACK, task.name(), error);
           return before.service(rollout.id()).map(failed -> masked(reason, failed));
         })

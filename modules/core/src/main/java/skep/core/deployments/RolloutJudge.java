@@ -133,6 +133,11 @@ public final class RolloutJudge {
     return tasks;
   }
 
+  /// Returns the error of a task of any version, with its nodes if it could not start.
+  public String errorOf(Task task) {
+    return TaskHealth.errorWithNodes(task, tasks, nodes).replaceFirst("^task: ", "");
+  }
+
   /// Returns the tasks of earlier versions that are still meant to run.
   public List<Task> oldTasks() {
     return tasks.stream().filter(task -> task.isLive() && service.isOutdated(task, nodes)).toList();
@@ -341,7 +346,7 @@ public final class RolloutJudge {
     if (progress.hasGivenUp() || failedInRollback) {
       return failed(
           rollout,
-          progress.failed().map(RolloutJudge::error).orElse("its task was stopped"),
+          progress.failed().map(row -> errorOf(row.task())).orElse("its task was stopped"),
           "see `skep service logs %s`".formatted(service.name()));
     }
     return inPhase(rollout, progress.isComplete() ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
@@ -352,13 +357,9 @@ public final class RolloutJudge {
         health.tasks().stream()
             .filter(row -> row.isFailed() && !row.error().isEmpty())
             .findFirst()
-            .map(row -> row.name() + " failed: " + error(row))
+            .map(row -> row.name() + " failed: " + errorOf(row.task()))
             .orElse(state.pauseCause());
     return "service %s paused: %s".formatted(update.isRollback() ? "rollback" : "update", cause);
-  }
-
-  private static String error(TaskHealth row) {
-    return row.errorWithNode().replaceFirst("^task: ", "");
   }
 
   /// Returns a failed rollout if a task has exceeded its [StartTimeout] or its `post_start` hook

@@ -85,6 +85,12 @@ public final class GlobalReconciler implements Reconciler {
   private static boolean awaitsMatchingNode(ClusterState state, Service service, Task task) {
     return NodeFitness.isRunning(state, task)
         && NodeFitness.evictionReason(state, task).isEmpty()
+        && fitsNoNode(state, service);
+  }
+
+  /// Returns whether the service is global, and no node meets its constraints.
+  static boolean fitsNoNode(ClusterState state, Service service) {
+    return service.spec().mode().global().isPresent()
         && state.nodes().values().stream()
             .noneMatch(node -> NodeFitness.meetsConstraints(service, node));
   }

@@ -102,6 +102,11 @@ final class UpdateProgress {
               && (canary.isPresent() || !Trials.hasData(service) || asksForRollback(service));
       return failed(service, active, ": " + worse.get().reason(), slots, rollsBack);
     }
+    if (outdated > 0 && GlobalReconciler.fitsNoNode(inputs.state(), service)) {
+      var constraints = String.join(", ", service.taskSpec().placement().constraints());
+      return failed(
+          service, active, ": no node fits " + constraints, slots, asksForRollback(service));
+    }
     if (active.slots() == 0 && outdated > 0) {
       return service.withUpdateStatus(Optional.of(active.withSlots(placed(service, slots))));
     }

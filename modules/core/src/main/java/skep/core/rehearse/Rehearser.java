@@ -115,7 +115,7 @@ public final class Rehearser {
         pairs,
         labels,
         named,
-        SharedHosts.of(present.state()));
+        SharedHosts.of(present.state(), header.time()));
   }
 
   private List<ShortService> shortAlready() {

@@ -25,7 +25,7 @@ import skep.spec.StartTimeout;
 ///   unknown: then the nodes take turns, and this is the number of the attempt
 record Retry(List<String> failedNodes, Optional<String> killedOn, OptionalInt turn) {
   static final int MANY_FAILURES = 5;
-  private static final Retry NONE = new Retry(List.of(), Optional.empty(), OptionalInt.empty());
+  static final Retry NONE = new Retry(List.of(), Optional.empty(), OptionalInt.empty());
   private static final Comparator<Task> NEWEST_FIRST =
       Comparator.comparing(Task::createdAt).thenComparing(Task::id).reversed();
 

@@ -1,5 +1,6 @@
 package skep.core.scheduler;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,7 +21,7 @@ public final class SharedHosts {
   private SharedHosts() {}
 
   /// By the services' names.
-  public static List<SharedHost> of(ClusterState state) {
+  public static List<SharedHost> of(ClusterState state, Instant now) {
     var facts = new VolumeFacts(state);
     var crowded =
         state.services().values().stream()
@@ -33,7 +34,7 @@ public final class SharedHosts {
     }
     var nodes = new SchedulerNodes(state);
     return crowded.stream()
-        .filter(tasks -> fitsElsewhere(state, nodes, tasks))
+        .filter(tasks -> fitsElsewhere(state, nodes, tasks, now))
         .flatMap(tasks ->
             tasks.getFirst().nodeId().flatMap(state::node).stream()
                 .map(node ->
@@ -69,13 +70,19 @@ public final class SharedHosts {
         && TiedGroup.of(facts, service).isEmpty();
   }
 
-  private static boolean fitsElsewhere(ClusterState state, SchedulerNodes nodes, List<Task> tasks) {
+  /// Returns whether the scheduler would use another node, which it does not for one that ranks
+  /// last.
+  private static boolean fitsElsewhere(
+      ClusterState state, SchedulerNodes nodes, List<Task> tasks, Instant now) {
     var sample = tasks.getFirst();
     var filters = NodeFilter.of(state, sample);
     nodes.count(tasks);
+    var history = state.tasksOfService(sample.serviceId()).values();
+    var penalties = new NodePenalties(nodes, history, sample, now).of(Retry.NONE);
+    int own = sample.nodeId().flatMap(nodes::index).orElse(-1);
     return IntStream.range(0, nodes.size())
+        .filter(index -> own >= 0 && index != own && penalties[index] <= penalties[own])
         .mapToObj(nodes::load)
-        .filter(load -> !load.node().id().equals(sample.nodeId().orElseThrow()))
         .anyMatch(load -> filters.stream().allMatch(filter -> filter.check(load)));
   }
 }

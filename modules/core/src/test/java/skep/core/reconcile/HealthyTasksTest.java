@@ -217,6 +217,19 @@ final class HealthyTasksTest {
   }
 
   @Test
+  void an_update_of_a_global_service_fails_if_no_node_meets_its_constraints() {
+    world.nodes("n1").service(spec("", "").withMode(World.global())).run();
+    world.update(
+        "web",
+        _ -> spec(",'Placement':{'Constraints':['node.id==typo']}", "").withMode(World.global()));
+    finish();
+
+    assertThat(world.state().service("web").orElseThrow().updateStatus().orElseThrow().message())
+        .isEqualTo("update paused: no node fits node.id==typo");
+    assertThat(live()).isEqualTo("t1 n1 RUNNING");
+  }
+
+  @Test
   void a_successor_that_has_waited_long_for_a_node_still_starts_after_the_old_task_has_stopped() {
     world.nodes("n1").service(spec("", STOP_FIRST)).run();
     world.update("web", _ -> spec(",'Placement':{'Constraints':['node.id==n2']}", STOP_FIRST));

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.orchestrator.NodeFaultKeeper;
+import skep.core.scheduler.SharedHosts;
 import skep.core.store.Draft;
 import skep.core.volumes.VolumeReports;
 import skep.health.NodeHealth;
@@ -135,8 +136,30 @@ final class NodeRankingTest {
         .filteredOn(Task::failedToStart)
         .extracting(Task::attempt)
         .startsWith(0, 1, 2);
-    assertThat(health("web").updateMessage()).matches("update paused: .* system \\(on n\\d\\)");
+    assertThat(health("web").updateMessage()).matches("update paused: .* system \\(on n\\d.*\\)");
     assertThat(world.state().nodes().values()).allMatch(node -> node.faults().isEmpty());
+  }
+
+  @Test
+  void the_fault_of_the_last_node_does_not_hide_the_error_of_the_release() {
+    create("web", 1, "");
+    fail("web", TaskState.FAILED, "starting container failed: no such file");
+    fail("web", TaskState.FAILED, "starting container failed: no such file");
+    fail("web", TaskState.REJECTED, "connection refused");
+
+    assertThat(health("web").reason())
+        .isEqualTo(
+            "starting container failed: no such file (on n1, n2); connection refused (on n3)");
+  }
+
+  @Test
+  void a_restart_is_not_advised_for_replicas_that_avoid_a_faulty_node() {
+    world.remove(Node.KIND, "n3");
+    world.broken(List.of("n1"));
+    create("web", 2, "").run();
+
+    assertThat(SharedHosts.of(world.state(), world.now())).isEmpty();
+    assertThat(SharedHosts.of(world.state(), world.now().plusSeconds(600))).hasSize(1);
   }
 
   @Test

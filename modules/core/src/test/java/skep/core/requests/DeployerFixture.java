@@ -64,7 +64,7 @@ abstract class DeployerFixture {
       "C.Mounts=[{'Source':'shop_data','Target':'/d','VolumeOptions':{'Labels':{'skep.backup.repo':'/mnt/b','skep.backup.password-secret':'shop_restic'}}}]";
   static final String PRIVILEGED = "C.SkepOptions={'Privileged':true}";
 
-  final World world = new World().nodes("n1");
+  World world = new World().nodes("n1");
   private int ids;
 
   @BeforeEach

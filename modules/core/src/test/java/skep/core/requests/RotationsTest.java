@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.core.reconcile.World;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.requests.ControlRequest.UpdateFile;
+import skep.core.store.StoredObjects;
 import skep.model.Feature;
 import skep.model.Node.NodeRole;
 import skep.model.StoredFile.Secret;
@@ -62,8 +64,11 @@ class RotationsTest extends DeployerFixture {
 
   @Test
   void an_update_works_without_a_record_while_a_manager_has_the_previous_release() {
-    var node = world.state().nodes().values().iterator().next();
+    // The fixture's services have already used this release's level.
+    world = new World();
+    var node = World.node("n1");
     world.put(
+        StoredObjects.cluster(),
         node.withSpec(node.spec().withRole(NodeRole.MANAGER))
             .withDescription(node.description().withLevel(Feature.OLDEST_LEVEL)));
     ask(ADMIN, up("shop", "YQ=="));
