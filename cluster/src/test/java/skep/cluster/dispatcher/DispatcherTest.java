@@ -847,7 +847,10 @@ class DispatcherTest {
       world.runFor(Duration.ofSeconds(1));
     }
     assertThat(status("w1").state()).isEqualTo(NodeState.READY);
-    world.runFor(Duration.ofMillis(4_500));
+    for (int step = 0; step < 3; step++) {
+      links.stream().skip(1).forEach(link -> link.say(new Heartbeat(true)));
+      world.runFor(Duration.ofMillis(1_500));
+    }
     assertThat(status("w1").state()).isEqualTo(NodeState.DOWN);
   }
 

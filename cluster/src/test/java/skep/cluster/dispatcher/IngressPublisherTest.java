@@ -657,12 +657,12 @@ class IngressPublisherTest {
 
   @Test
   void a_task_that_no_ingress_reaches_stops_at_once() {
-    put(StoredObjects.task("t9", "n1"));
+    put(StoredObjects.task("t0", "n1"));
     var one = serving("n1");
 
-    stop("t9");
+    stop("t0");
 
-    assertThat(isAssigned(one, "t9", TaskState.SHUTDOWN)).isTrue();
+    assertThat(isAssigned(one, "t0", TaskState.SHUTDOWN)).isTrue();
   }
 
   @Test

@@ -524,7 +524,7 @@ class SwarmApiTest {
             "INVALID 400",
             "NOT_FOUND 404",
             "EXISTS 409",
-            "PRECONDITION 400",
+            "PRECONDITION 400", "NEEDS_CONSENT 400",
             "OUT_OF_SEQUENCE 409",
             "UNIMPLEMENTED 501",
             "UNAUTHENTICATED 401",

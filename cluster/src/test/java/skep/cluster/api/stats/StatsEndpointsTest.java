@@ -231,7 +231,7 @@ class StatsEndpointsTest {
 
     assertThat(minute(M).problems())
         .map(PastProblem::cause)
-        .containsExactly("invalid variable ***");
+        .containsExactly("invalid variable *** (on alpha)");
   }
 
   @Test
