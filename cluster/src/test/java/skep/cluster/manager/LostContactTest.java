@@ -68,7 +68,7 @@ class LostContactTest {
     swarm.deploy(where("node.labels.app==yes", spec("app", 1)));
     swarm.set("n1", NodeState.DOWN);
     world.label("n3", "app", "yes");
-    world.settle();
+    world.run();
     assertThat(swarm.places("app")).isEqualTo("n3");
   }
 

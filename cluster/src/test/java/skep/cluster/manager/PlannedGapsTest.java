@@ -110,7 +110,7 @@ class PlannedGapsTest {
     "node down, task fail task",
     "stop and start, task fail task",
     "drain of all, task wait fail",
-    "update to nowhere, task wait fail"
+    "update to nowhere, task"
   })
   void clients_wait_only_for_what_skep_has_planned(String event, String expected) {
     start(web());

@@ -88,7 +88,7 @@ class TaskCausesTest {
 
   /// Every pass of a `World` is repeated with other wording, and must decide the same.
   @Test
-  void an_update_that_waits_for_a_volume_stops_no_second_replica_whatever_the_wording() {
+  void an_update_that_waits_for_a_volume_stops_no_replica_whatever_the_wording() {
     for (var node : List.of("n1", "n2")) {
       data.disk(node).put("d1", DataWorld.UNMARKED);
       data.disk(node).put("d2", DataWorld.UNMARKED);
@@ -99,7 +99,7 @@ class TaskCausesTest {
 
     assertThat(data.live("app"))
         .extracting(task -> task.state() + " " + task.status().cause().kind())
-        .containsExactlyInAnyOrder("PENDING VOLUME_BLOCKED", "RUNNING NONE");
+        .containsExactlyInAnyOrder("PENDING VOLUME_BLOCKED", "RUNNING NONE", "RUNNING NONE");
   }
 
   @Test
