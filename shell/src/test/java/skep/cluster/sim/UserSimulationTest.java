@@ -47,6 +47,7 @@ class UserSimulationTest {
   private int falseAlarms;
 
   @Test
+  @Timeout(20 * 60)
   void overlapping_commands_keep_the_invariants() {
     var scripts = ONLY.map(List::of).orElse(SEEDS).stream().map(this::run).toList();
 
