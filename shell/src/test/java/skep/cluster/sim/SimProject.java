@@ -173,6 +173,12 @@ final class SimProject {
     return write(images);
   }
 
+  /// A release in which every image is new, and the migration crashes.
+  Release brokenMigration() {
+    qualities.put(newImage(MIGRATE), Quality.CRASHES);
+    return goodRelease();
+  }
+
   boolean hasRoute() {
     return hasRoute;
   }

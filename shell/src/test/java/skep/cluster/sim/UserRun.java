@@ -169,6 +169,9 @@ final class UserRun {
       bob.think();
       awaitUsers();
       heal();
+      if (world.seed() % 16 == 11) {
+        scaleDependencyOfFailedRelease();
+      }
       dashboard.requireCurrent();
       beginEpoch();
     } finally {
@@ -223,6 +226,13 @@ final class UserRun {
         invariants.fail(Check.HEALED, "after the last up, %s runs %s", service, serving);
       }
     }
+  }
+
+  /// Plays a situation that random commands rarely reach.
+  private void scaleDependencyOfFailedRelease() {
+    var release = project.brokenMigration();
+    alone(new Typed(Kind.UP, release, UP));
+    alone(new Typed(Kind.SCALE, release, "scale --timeout 1m api=3", List.of(API)));
   }
 
   /// Even seeds end with a recovery, and odd ones with a restore. A change must then arrive in the
