@@ -224,7 +224,7 @@ final class ObeyedAdviceTest {
       ok("node wait node2");
     }
 
-    assertThat(ok("status --all").out()).contains("has gone down 3 times within 10 minutes");
+    assertThat(shop.skep("doctor").out()).contains("has gone down 3 times within 10 minutes");
     shop.choose(ProblemKind.NODE_FAULTY, "doctor", "node activate node2");
   }
 
