@@ -25,6 +25,8 @@ class ImageCheckTest {
       for (var file : files.entrySet()) {
         var entry = new TarArchiveEntry(file.getKey());
         entry.setSize(file.getValue().length);
+        // An entry takes the present time by default, which would change the digest.
+        entry.setModTime(0);
         tar.putArchiveEntry(entry);
         tar.write(file.getValue());
         tar.closeArchiveEntry();
