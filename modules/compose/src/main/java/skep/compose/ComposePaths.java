@@ -1,6 +1,5 @@
 package skep.compose;
 
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -8,6 +7,7 @@ import java.util.regex.Pattern;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
+import skep.model.ImplicitVolumes;
 
 /// Makes the paths in a Compose file absolute.
 ///
@@ -20,18 +20,7 @@ record ComposePaths(String directory, String project, String home, Dialect diale
 
   /// `path`, which is relative to `directory` unless it begins with a slash.
   static String resolve(String directory, String path) {
-    if (path.startsWith("/")) {
-      return path;
-    }
-    var parts = new ArrayDeque<String>();
-    for (var part : (directory + "/" + path).split("/")) {
-      if (part.equals("..")) {
-        parts.pollLast();
-      } else if (!part.isEmpty() && !part.equals(".")) {
-        parts.addLast(part);
-      }
-    }
-    return "/" + String.join("/", parts);
+    return path.startsWith("/") ? path : ImplicitVolumes.normalized(directory + "/" + path);
   }
 
   static String parent(String path) {
