@@ -9,12 +9,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.sim.VirtualSwarm;
 
 /// A change of a node's labels or role that takes the last node from a running service.
 @SuppressWarnings("NullAway.Init") // set before each test
 final class LastNodeTest {
   private static final String FINDING = "web would stop on node1, and no other node could run it";
+  private static final String ON_SSD =
+      "service create --no-resolve-image --name web --constraint node.labels.disk==ssd %s app";
 
   @AutoClose private VirtualSwarm swarm;
 
@@ -58,6 +61,48 @@ final class LastNodeTest {
     assertThat(swarm.skep("node update --role worker node1").exits(9).err()).contains(FINDING);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--mount type=volume,src=data,dst=/data"})
+  void a_silent_node_may_still_run_the_service(String mount) throws IOException {
+    try (var three = new VirtualSwarm("manager", "manager")) {
+      three.skep("node label node2 disk=ssd").exits(0);
+      three.skep(ON_SSD.formatted(mount)).exits(0);
+      if (!mount.isEmpty()) {
+        three.skep("node label node1 disk=ssd").exits(0);
+      }
+      three.killHost(2);
+
+      assertThat(three.skep("node label node2 disk-").exits(9).err())
+          .contains("web would stop on node2", mount.isEmpty() ? "" : "its data is on node2");
+      three.skep("node label node2 disk- --yes").exits(0);
+    }
+  }
+
+  @Test
+  void a_node_that_the_scheduler_would_refuse_is_no_substitute() {
+    var port = "--publish mode=host,published=8080,target=80";
+    swarm.skep(ON_SSD.formatted(port)).exits(0);
+    swarm.skep("node label node2 disk=ssd").exits(0);
+    swarm
+        .skep(
+            "service create --no-resolve-image --name other --constraint node.hostname==node2 %s app"
+                .formatted(port))
+        .exits(0);
+
+    assertThat(swarm.skep("node label node1 disk-").exits(9).err())
+        .contains(FINDING, "node2 cannot take web.1", "port");
+  }
+
+  @Test
+  void a_service_that_also_runs_on_another_node_needs_no_consent() {
+    swarm.skep("node label node2 disk=ssd").exits(0);
+    swarm
+        .skep(ON_SSD.formatted("--replicas 2 --publish mode=host,published=8080,target=80"))
+        .exits(0);
+
+    swarm.skep("node label node1 disk-").exits(0).complains("");
+  }
+
   @Test
   void a_person_is_asked() {
     create("node.labels.disk==ssd");
@@ -68,9 +113,7 @@ final class LastNodeTest {
 
   @Test
   void a_service_that_has_another_active_node_or_does_not_run_needs_no_consent() {
-    swarm
-        .skep("service create --no-resolve-image --name web --constraint node.labels.disk==ssd app")
-        .exits(0);
+    swarm.skep(ON_SSD.formatted("")).exits(0);
     swarm.skep("node label node2 disk=ssd").exits(0);
     swarm.skep("node pause node2").exits(0);
     swarm.skep("node label node1 disk-").exits(9);

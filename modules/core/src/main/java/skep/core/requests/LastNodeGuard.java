@@ -1,43 +1,73 @@
 package skep.core.requests;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import skep.core.requests.ControlException.Kind;
+import skep.core.scheduler.Scheduler;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.Task;
 import skep.model.Task.TaskState;
 
 /// Refuses a change of a node's labels or role that would leave a running service without a node.
 ///
 /// A service counts if it has a running task on that node, and the node would stop meeting its
-/// constraints. Another node can take the service if it is ready and active, and meets the
-/// constraints. Free resources are not considered.
+/// constraints. That includes a node that is Down, because it may only be cut off.
 final class LastNodeGuard {
   private LastNodeGuard() {}
 
   static void check(ClusterState state, Node before, Node after) {
-    var others =
-        state.nodes().values().stream()
-            .filter(node -> !node.id().equals(before.id()) && VolumeFacts.isReady(node))
-            .filter(node -> node.spec().availability() == Availability.ACTIVE)
-            .toList();
     var findings = new TreeSet<String>();
     for (var task : state.tasksOfNode(before.id()).values()) {
-      var constraints = task.spec().placement().constraints();
-      Predicate<Node> suits = node -> Constraint.allMet(constraints, node);
-      boolean runs = task.isLive() && task.containerState() == TaskState.RUNNING;
-      if (runs && suits.test(before) && !suits.test(after) && others.stream().noneMatch(suits)) {
-        findings.add(
-            "%s would stop on %s, and no other node could run it (%s)"
-                .formatted(task.serviceName(), before.name(), String.join(", ", constraints)));
+      if (runs(task) && suits(task, before) && !suits(task, after)) {
+        obstacle(state, task, before)
+            .ifPresent(cause ->
+                findings.add(
+                    "%s would stop on %s, and no other node could run it: %s"
+                        .formatted(task.serviceName(), before.name(), cause)));
       }
     }
-    if (!findings.isEmpty() && VolumeFacts.isReady(before)) {
-      var hint = "first let another node meet these constraints, or use `skep node update --yes`";
+    if (!findings.isEmpty()) {
+      var hint = "first give the service another node, or use `skep node update --yes`";
       throw new ControlException(Kind.NEEDS_CONSENT, String.join("; ", findings), hint);
     }
+  }
+
+  /// Returns why the task's service could not go on outside `own`; empty if another ready and
+  /// active node runs the service, or could take the task.
+  private static Optional<String> obstacle(ClusterState state, Task task, Node own) {
+    if (!new VolumeFacts(state).needs(task).isEmpty()) {
+      return Optional.of("its data is on " + own.name());
+    }
+    var cause = "it needs " + String.join(", ", task.spec().placement().constraints());
+    for (var node : state.nodes().values()) {
+      boolean isOpen =
+          VolumeFacts.isReady(node) && node.spec().availability() == Availability.ACTIVE;
+      if (isOpen && !node.id().equals(own.id()) && suits(task, node)) {
+        var refusal = Scheduler.refusal(state, List.of(task), node);
+        if (refusal.isEmpty() || runsServiceOf(state, task, node)) {
+          return Optional.empty();
+        }
+        cause = refusal.get();
+      }
+    }
+    return Optional.of(cause);
+  }
+
+  private static boolean runsServiceOf(ClusterState state, Task task, Node node) {
+    return state.tasksOfNode(node.id()).values().stream()
+        .anyMatch(other -> runs(other) && other.serviceId().equals(task.serviceId()));
+  }
+
+  private static boolean runs(Task task) {
+    return task.isLive() && task.containerState() == TaskState.RUNNING;
+  }
+
+  private static boolean suits(Task task, Node node) {
+    return Constraint.allMet(task.spec().placement().constraints(), node);
   }
 }
