@@ -56,6 +56,18 @@ final class MembershipTest {
   @Order(2)
   void a_manager_that_was_demoted_while_it_was_away_comes_back_as_a_worker() {
     skep.killDaemon(3);
+    // It was the leader, and a piped listing exits with 6 until the others have elected a new one.
+    Await.within(
+        Skep.SOON,
+        "another manager leads",
+        () -> {
+          var listing = skep.typed(1, "node ls");
+          return listing.exit() == 0
+              && listing
+                  .stdout()
+                  .lines()
+                  .anyMatch(it -> it.matches(".* docker-node0[12] .* Leader .*"));
+        });
     Await.within(
         Skep.SOON, "it is missed", () -> row("docker-node03").matches(".* Down .* Unreachable .*"));
     var demoted = skep.typed(1, "node demote docker-node03");
