@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.DoubleStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -23,11 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class InstalledProgramTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  private static final int ROUNDS = 7;
+  /// `node ls` loads about 400 of skep's classes. It loads far more if it builds the whole command
+  /// table, or uses the cache that the other commands share.
+  private static final int OWN_CLASSES_MAX = 500;
 
-  /// The command needs about half of this. One that misses its AOT cache, makes a parser of
-  /// everything or loads all of the model needs more.
-  private static final int EMPTY_JVMS_MAX = 6;
+  /// `node ls` loads about 30 classes that its AOT cache lacks, and about 700 without that cache.
+  private static final int UNCACHED_CLASSES_MAX = 100;
 
   @TempDir static Path directory;
   @AutoClose private static DemoSwarm demo;
@@ -62,23 +61,27 @@ final class InstalledProgramTest {
     assertThat(run("sh", "-c", shell + "skep service ls")).contains("web", "5/5", "nginx:1.27");
   }
 
-  /// The command's CPU time is compared with that of an empty JVM in the same run, because both
-  /// depend on the machine and its load.
+  /// Loading classes is most of a command's start, and their number does not depend on the machine.
+  /// `lab/shell-bench` measures the time.
   @Test
   @Order(2)
-  void one_command_takes_little_of_the_cpu() {
+  void one_command_loads_few_classes_and_takes_them_from_its_cache() throws IOException {
     Await.within(Duration.ofMinutes(5), "the AOT cache is written", () -> archives() == 1);
-    var empty = DemoSwarm.java() + " -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --version";
+    // The JVM reads this variable after the launcher's options, which turn logging off.
+    var logging = "export _JAVA_OPTIONS=-Xlog:class+load:file=classes.log:none; ";
 
-    var ratios =
-        DoubleStream.generate(() -> cpuSeconds("skep node ls") / cpuSeconds(empty))
-            .limit(ROUNDS)
-            .sorted()
-            .boxed()
-            .toList();
+    run("sh", "-c", environment + logging + "SKEP_WARM=0 skep node ls");
 
-    System.out.println("CPU time of `node ls`, in empty JVMs: " + ratios);
-    assertThat(ratios.get(ROUNDS / 2)).as("median of %s", ratios).isLessThan(EMPTY_JVMS_MAX);
+    var classes = Files.readAllLines(directory.resolve("classes.log"));
+    assertThat(classes)
+        .filteredOn(line -> !line.endsWith(" source: shared objects file"))
+        .as("the classes that the cache lacks")
+        .hasSizeLessThan(UNCACHED_CLASSES_MAX);
+    assertThat(classes)
+        .filteredOn(line -> line.startsWith("skep."))
+        .as("skep's own classes")
+        .isNotEmpty()
+        .hasSizeLessThan(OWN_CLASSES_MAX);
   }
 
   private static String run(String... words) {
@@ -95,13 +98,5 @@ final class InstalledProgramTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /// User and system time together.
-  private static double cpuSeconds(String command) {
-    var script = environment + "TIMEFORMAT='%U %S'; time " + command;
-    var timed = Result.of(LIMIT, List.of("bash", "-c", script));
-    timed.ok();
-    return Stream.of(timed.stderr().strip().split(" ")).mapToDouble(Double::parseDouble).sum();
   }
 }
