@@ -284,7 +284,7 @@ public final class NodeCommands {
       if (Exit.of(e) != Exit.NEEDS_CONFIRMATION) {
         throw e;
       }
-      var hint = "first give the service another node, or add --yes";
+      var hint = "first change the service's constraints, or add --yes";
       boolean isDry = arguments.isOn("--dry-run");
       new Danger(ApiException.reason(e), hint)
           .confirm(context, isDry, arguments.isOn("--yes"), "Change " + name + " anyway?");

@@ -103,6 +103,71 @@ final class LastNodeTest {
     swarm.skep("node label node1 disk-").exits(0).complains("");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--mode global", "--mount type=volume,src=data,dst=/data"})
+  void a_constraint_that_the_service_has_dropped_stops_no_task(String options) {
+    swarm.skep(ON_SSD.formatted(options)).exits(0);
+    var container = swarm.running("web").getFirst();
+    swarm.skep("service update --constraint-rm node.labels.disk==ssd web").exits(0);
+
+    swarm.skep("node label node1 disk-").exits(0).complains("");
+
+    swarm.pass(Duration.ofSeconds(30));
+    assertThat(swarm.running("web")).contains(container);
+    assertThat(container.isToldToStop()).isFalse();
+  }
+
+  @Test
+  void the_hint_also_works_for_data_on_a_silent_node() throws IOException {
+    try (var three = new VirtualSwarm("manager", "manager")) {
+      three.skep("node label node2 disk=ssd").exits(0);
+      three.skep(ON_SSD.formatted("--mount type=volume,src=data,dst=/data")).exits(0);
+      three.killHost(2);
+      assertThat(three.skep("node label node2 disk-").exits(9).err())
+          .contains("first change the service's constraints");
+
+      three.skep("service update -d --constraint-rm node.labels.disk==ssd web").exits(0);
+
+      three.skep("node label node2 disk-").exits(0);
+    }
+  }
+
+  @Test
+  void another_node_must_meet_the_present_constraints() {
+    swarm.skep("node label node1 zone=a").exits(0);
+    swarm.skep(ON_SSD.formatted("")).exits(0);
+    swarm.skep("node label node2 disk=ssd").exits(0);
+    swarm.skep("service update --constraint-add node.labels.zone==a web").exits(0);
+
+    assertThat(swarm.skep("node label node1 disk-").exits(9).err())
+        .contains(FINDING, "node.labels.zone==a");
+  }
+
+  @Test
+  void another_node_need_not_meet_a_dropped_constraint() {
+    swarm.skep("node label node1 zone=a").exits(0);
+    swarm.skep(ON_SSD.formatted("--constraint node.labels.zone==a")).exits(0);
+    swarm.skep("node label node2 disk=ssd").exits(0);
+    var old = swarm.running("web").getFirst();
+    swarm.skep("service update --constraint-rm node.labels.zone==a web").exits(0);
+
+    swarm.skep("node label node1 disk-").exits(0);
+
+    swarm.await("web moves", () -> swarm.running("web").stream().anyMatch(it -> !it.equals(old)));
+  }
+
+  @Test
+  void a_constraint_that_the_service_has_gained_leaves_it_running() {
+    swarm.skep("node label node1 zone=a").exits(0);
+    swarm.skep(ON_SSD.formatted("")).exits(0);
+    swarm.skep("service update --constraint-add node.labels.zone==a web").exits(0);
+
+    swarm.skep("node label node1 zone- --yes").exits(0);
+
+    swarm.pass(Duration.ofSeconds(30));
+    assertThat(swarm.running("web")).singleElement().matches(it -> !it.isToldToStop());
+  }
+
   @Test
   void a_person_is_asked() {
     create("node.labels.disk==ssd");

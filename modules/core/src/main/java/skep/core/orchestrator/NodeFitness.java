@@ -28,8 +28,8 @@ import skep.spec.DataMounts;
 ///   other node could run them. A task without data leaves only when its successor serves.
 /// - A removed or drained node loses all its tasks. A rebooting node loses the tasks that can run
 ///   elsewhere.
-/// - A task also leaves a working node that no longer meets the task's constraints, or lacks the
-///   task's data. [#followedReason] lists the remaining cases.
+/// - A task also leaves a working node that no longer meets its constraints, or lacks the task's
+///   data. [#followedReason] lists the remaining cases.
 /// - All functions are pure.
 final class NodeFitness {
   private NodeFitness() {}
@@ -51,7 +51,7 @@ final class NodeFitness {
     if (isDrainedOf(state, task, node)) {
       return Optional.of("node " + node.name() + (node.isRebooting() ? " reboots" : " drained"));
     }
-    return ConstraintEnforcer.evicts(node, task)
+    return ConstraintEnforcer.evicts(state, task, node)
         ? Optional.of(ConstraintEnforcer.REASON)
         : volumeReason(state, task, node).or(() -> followedReason(state, task));
   }

@@ -3,6 +3,7 @@ package skep.core.requests;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import skep.core.orchestrator.ConstraintEnforcer;
 import skep.core.requests.ControlException.Kind;
 import skep.core.scheduler.Scheduler;
 import skep.core.store.ClusterState;
@@ -10,6 +11,7 @@ import skep.core.volumes.VolumeFacts;
 import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
@@ -23,7 +25,9 @@ final class LastNodeGuard {
   static void check(ClusterState state, Node before, Node after) {
     var findings = new TreeSet<String>();
     for (var task : state.tasksOfNode(before.id()).values()) {
-      if (runs(task) && suits(task, before) && !suits(task, after)) {
+      if (runs(task)
+          && ConstraintEnforcer.allows(state, task, before)
+          && !ConstraintEnforcer.allows(state, task, after)) {
         obstacle(state, task, before)
             .ifPresent(cause ->
                 findings.add(
@@ -32,7 +36,7 @@ final class LastNodeGuard {
       }
     }
     if (!findings.isEmpty()) {
-      var hint = "first give the service another node, or use `skep node update --yes`";
+      var hint = "first change the service's constraints, or use `skep node update --yes`";
       throw new ControlException(Kind.NEEDS_CONSENT, String.join("; ", findings), hint);
     }
   }
@@ -43,12 +47,14 @@ final class LastNodeGuard {
     if (!new VolumeFacts(state).needs(task).isEmpty()) {
       return Optional.of("its data is on " + own.name());
     }
-    var cause = "it needs " + String.join(", ", task.spec().placement().constraints());
+    var spec = state.service(task.serviceId()).map(Service::taskSpec).orElse(task.spec());
+    var constraints = spec.placement().constraints();
+    var cause = "it needs " + String.join(", ", constraints);
     for (var node : state.nodes().values()) {
       boolean isOpen =
           VolumeFacts.isReady(node) && node.spec().availability() == Availability.ACTIVE;
-      if (isOpen && !node.id().equals(own.id()) && suits(task, node)) {
-        var refusal = Scheduler.refusal(state, List.of(task), node);
+      if (isOpen && !node.id().equals(own.id()) && Constraint.allMet(constraints, node)) {
+        var refusal = Scheduler.refusal(state, List.of(task.withSpec(spec)), node);
         if (refusal.isEmpty() || runsServiceOf(state, task, node)) {
           return Optional.empty();
         }
@@ -65,9 +71,5 @@ final class LastNodeGuard {
 
   private static boolean runs(Task task) {
     return task.isLive() && task.containerState() == TaskState.RUNNING;
-  }
-
-  private static boolean suits(Task task, Node node) {
-    return Constraint.allMet(task.spec().placement().constraints(), node);
   }
 }
